@@ -14,6 +14,7 @@ export type ErrorCode =
   | 'connection.timeout'
   | 'connection.lost'
   | 'connection.closed'
+  | 'connection.edited'
   | 'connection.notEtcd'
   | 'connection.noGrpc'
   | 'connection.apiServer'

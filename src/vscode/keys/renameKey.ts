@@ -15,13 +15,12 @@ import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { isPrefixTarget } from '../shared/targets/keyTarget';
 import { rangeOfRow } from '../shared/targets/selectedRows';
-import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/writes/clusterChanges';
 import { isAllSaved } from '../shared/writes/unsavedKey';
 import { duplicateDirectory } from './duplicateDirectory';
 import { followKeys } from './followEditors';
@@ -59,13 +58,15 @@ async function move(
   try {
     // Fails before the user types anything. A copy can have any name that the user may write.
     const ranges = [isCopy ? prefixRange(emptyBytes) : rangeOfRow(target)];
-    await requireWriteAccess(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
+    const cluster = await clusterToChange(services, connectionId, ranges, isCopy ? 'any' : 'all');
     const isPrefix = 'prefix' in target;
     const from = isPrefix ? target.prefix : target.key;
     const to = given ?? (await askName(services, connectionId, { from, isPrefix, isCopy }));
     if (!to || equalBytes(from, to)) {
       return;
     }
+    // No further question may follow, and the name was entered for the cluster that the connection had before.
+    await requireSameCluster(services.connections, cluster);
     const request = { from, to, isPrefix, isCopy };
     const problem = given && (await findProblem(services, connectionId, request));
     if (problem?.severity === vscode.InputBoxValidationSeverity.Error) {

@@ -20,7 +20,12 @@ interface Write {
   /** What is typed into the first input box that is not the confirmation. */
   readonly text?: string;
   readonly file?: string;
-  /** The file system must report a declined change as an error, or VS Code would take it for done. */
+  /** Runs while an input box is open: the confirmation, or the only one if nothing is confirmed. */
+  readonly whileTyping?: () => Promise<void>;
+  /** Runs while a dialog is open. */
+  readonly whileAsked?: () => Promise<void>;
+  /** The error that must be shown. */
+  readonly error?: RegExp;
 }
 
 describe('a production connection', function () {
@@ -45,15 +50,22 @@ describe('a production connection', function () {
   const call = (command: string, ...rest: readonly unknown[]) => vscode.commands.executeCommand(command, ...rest);
 
   /** Returns what had to be typed, as the input boxes show it. With `accepts`, it is typed. */
-  async function typedIn({ run, choices = [], text, file }: Write, accepts = false): Promise<readonly string[]> {
+  async function typedIn(write: Write, accepts = false): Promise<readonly string[]> {
+    const { run, choices = [], text, file, whileTyping, whileAsked, error } = write;
     const typed: string[] = [];
     const errors: string[] = [];
     const rest = [...choices];
     Object.assign(vscode.window, {
-      showWarningMessage: async (_message: string, _options: vscode.MessageOptions, first?: string) => first,
+      showWarningMessage: async (_message: string, _options: vscode.MessageOptions, first?: string) => {
+        await whileAsked?.();
+        return first;
+      },
       showErrorMessage: async (message: string) => void errors.push(message),
       showInformationMessage: async () => undefined,
       showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => {
+        if (placeHolder !== undefined || !accepts) {
+          await whileTyping?.();
+        }
         if (placeHolder === undefined) {
           return text;
         }
@@ -68,7 +80,7 @@ describe('a production connection', function () {
     });
     try {
       await run();
-      assert.deepEqual(errors, []);
+      await eventually('the expected errors', () => assert.match(errors.join(), error ?? /^$/));
     } finally {
       Object.assign(vscode.window, original);
     }
@@ -85,12 +97,6 @@ describe('a production connection', function () {
     cluster = await startTestCluster();
     otherEtcd = await startEtcd();
     other = await openEtcd({ endpoints: otherEtcd.endpoints });
-    await setConnections([
-      { id: 'production', name: 'Production', endpoints: cluster.etcd.endpoints, production: true },
-      { id: 'other', name: 'Other', endpoints: otherEtcd.endpoints },
-    ]);
-    await untilConnected('production');
-    await untilConnected('other');
     await cluster.put('/a/1', 'old');
     await cluster.put('/a/2', 'old');
     await other.put(bytesFromText('/a/1'), bytesFromText('new'));
@@ -103,7 +109,21 @@ describe('a production connection', function () {
     await otherEtcd?.stop();
     await (folder && rm(folder, { recursive: true, force: true }));
   });
+  beforeEach(() => connect());
   afterEach(closeEditors);
+
+  /** @param changed Fields of the settings of the first connection. */
+  async function connect(changed: object = {}): Promise<void> {
+    await setConnections([
+      { id: 'production', name: 'Production', endpoints: cluster.etcd.endpoints, production: true, ...changed },
+      { id: 'other', name: 'Other', endpoints: otherEtcd.endpoints },
+    ]);
+    await untilConnected('production');
+    await untilConnected('other');
+  }
+
+  const edited = /the settings of 'Production' .* were changed/;
+  const readRevision = async () => (await cluster.store.range({ key: bytesFromText('/a/1') })).revision;
 
   const writes: Readonly<Record<string, Write>> = {
     'Delete Key': { run: () => call(commands.deleteKey, key('/a/1')) },
@@ -127,17 +147,40 @@ describe('a production connection', function () {
   };
   for (const [title, write] of Object.entries(writes)) {
     it(`is changed by ${title} only after its name or the prefix is typed`, async () => {
-      const { revision } = await cluster.store.range({ key: bytesFromText('/a/1') });
+      const revision = await readRevision();
       const typed = await typedIn(write);
       assert.deepEqual(typed, [title === 'Delete Prefix' ? '/a/' : 'Production']);
-      assert.equal((await cluster.store.range({ key: bytesFromText('/a/1') })).revision, revision);
+      assert.equal(await readRevision(), revision);
+    });
+
+    // The other address leads to the same ID and the same history, as that of a clone does.
+    it(`is not changed by ${title} if it gets a different address during the question`, async () => {
+      const revision = await readRevision();
+      const whileTyping = () => connect({ endpoints: cluster.frozenEndpoints });
+      await typedIn({ ...write, whileTyping, error: edited }, true);
+      assert.equal(await readRevision(), revision);
     });
   }
 
+  it('is not changed by a question that was asked before it became one', async () => {
+    await connect({ production: false });
+    const revision = await readRevision();
+    await typedIn({ ...(writes['Delete Prefix'] as Write), whileAsked: connect, error: edited });
+    assert.equal(await readRevision(), revision);
+  });
+
+  it('is not changed by a name that was entered for a different address, although no question follows', async () => {
+    await connect({ production: false });
+    const revision = await readRevision();
+    const whileTyping = () => connect({ production: false, endpoints: cluster.frozenEndpoints });
+    await typedIn({ ...(writes.Rename as Write), whileTyping, error: edited });
+    assert.equal(await readRevision(), revision);
+  });
+
   it('is changed by Undo only after its name is typed', async () => {
     await typedIn(writes['Import Keys'] as Write, true);
-    const { revision } = await cluster.store.range({ key: bytesFromText('/a/1') });
+    const revision = await readRevision();
     assert.deepEqual(await typedIn({ run: () => call(commands.undoLastChange) }), ['Production']);
-    assert.equal((await cluster.store.range({ key: bytesFromText('/a/1') })).revision, revision);
+    assert.equal(await readRevision(), revision);
   });
 });

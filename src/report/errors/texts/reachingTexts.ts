@@ -53,6 +53,14 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
           l10n.t('If it happens again, check that the member is running.'),
         ),
     },
+    'connection.edited': {
+      summary: l10n.t('settings changed'),
+      sentence: ({ cluster }) =>
+        l10n.t(
+          'Nothing was written: the settings of {cluster} were changed after this was planned. Run the command again.',
+          { cluster },
+        ),
+    },
     'connection.closed': {
       summary: l10n.t('disconnected'),
       sentence: ({ cluster, fact }) =>

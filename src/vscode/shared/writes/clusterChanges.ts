@@ -12,12 +12,14 @@ import type {
   ClusterChange,
 } from '../../../capabilities/clusterChange';
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
+import type { ClusterSource } from '../../../capabilities/source';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
 import { writerKey } from '../../../core/etcd/writerKey';
+import { placeOf } from '../../../report/connectionConfiguration';
 import { shortenedKey } from '../../../report/keyInput';
 import { showError } from '../commandRegistry';
-import { connectedCluster, liveStore } from '../connections/connectedSource';
+import { connectedCluster } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
 import { requireWritable, requireWriteAccess } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
@@ -52,6 +54,25 @@ export function requireGeneration(
   if (connections.find(connectionId)?.generation !== generation) {
     throw new EtcdscopeError('cluster.replaced', { connectionId });
   }
+}
+
+/**
+ * Returns the current source of a connection, after checking that it leads to the cluster of an earlier one.
+ * @throws EtcdscopeError `connection.edited`, `cluster.replaced`, and the errors of connecting.
+ */
+export async function requireSameCluster(
+  connections: Connections,
+  { configuration, generation }: Pick<ClusterSource, 'configuration' | 'generation'>,
+): Promise<ClusterSource> {
+  const { id: connectionId } = configuration;
+  // Connecting again reveals whether the cluster was replaced.
+  const current = await connectedCluster(connections, connectionId);
+  requireGeneration(connections, connectionId, generation);
+  // Two clusters that were started with the same flags have the same ID, so only their addresses distinguish them.
+  if (placeOf(current.configuration) !== placeOf(configuration)) {
+    throw new EtcdscopeError('connection.edited', { connectionId });
+  }
+  return current;
 }
 
 export interface AskOptions {
@@ -124,23 +145,29 @@ export async function askToApply<Outcome, Control>(
   options: AskOptions = {},
 ): Promise<ConfirmedChange<Outcome, Control> | undefined> {
   const { apply } = change;
-  return apply && (await confirmed(change, options)) ? withWriter(connections, apply) : undefined;
+  return apply && (await confirmed(change, options)) ? withWriter(connections, apply, change) : undefined;
 }
 
-/** Gives a change the writer. Call it only after the question. */
+/**
+ * Gives a change the writer. Call it only after the question.
+ * @param asked The question that the user has confirmed.
+ */
 function withWriter<Outcome, Control>(
   connections: Connections,
   apply: (context: ApplyContext & Control) => Promise<Outcome>,
+  asked: Pick<ChangeQuestion, 'mustType'> = {},
 ): ConfirmedChange<Outcome, Control> {
-  const writer: ApplyContext['writer'] = async ({ configuration: { id }, generation, store }) => {
-    if (!connections.find(id)) {
+  const writer: ApplyContext['writer'] = async planned => {
+    const { id: connectionId, production } = planned.configuration;
+    if (!connections.find(connectionId)) {
       // A repair opens its own connection to a node. The store of a removed connection is closed, and fails.
-      return store[writerKey];
+      return planned.store[writerKey];
     }
-    // Connecting again reveals whether the cluster was replaced.
-    const current = await liveStore(connections, id);
-    requireGeneration(connections, id, generation);
-    return current[writerKey];
+    const current = await requireSameCluster(connections, planned);
+    if (current.configuration.production && !production && asked.mustType === undefined) {
+      throw new EtcdscopeError('connection.edited', { connectionId });
+    }
+    return current.store[writerKey];
   };
   return control => apply({ ...control, writer });
 }
@@ -182,7 +209,7 @@ export async function confirmAndApply<Outcome extends ChangeOutcome>(
   if (!apply) {
     return chosen && askOverride();
   }
-  const outcome = await withTask(task, withWriter(services.connections, apply));
+  const outcome = await withTask(task, withWriter(services.connections, apply, chosen));
   if (outcome.changedQuestion) {
     return confirmAndApply(services, cluster, outcome.changedQuestion as ClusterChange<Outcome>, options);
   }
