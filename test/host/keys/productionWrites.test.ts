@@ -9,7 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
 import { replaceFound, searchValues } from '../search/replaceInValues';
-import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 /** How a person comes to the last question of a command. All other questions are answered with yes. */
@@ -175,6 +175,15 @@ describe('a production connection', function () {
     const whileTyping = () => connect({ production: false, endpoints: cluster.frozenEndpoints });
     await typedIn({ ...(writes.Rename as Write), whileTyping, error: edited });
     assert.equal(await readRevision(), revision);
+  });
+
+  it('gets a file from the Explorer only after its name is typed', async () => {
+    const paste = async () =>
+      vscode.workspace.fs.copy(vscode.Uri.file(join(folder, 'value')), uriOf('/pasted', 'production'));
+    assert.deepEqual(await typedIn({ run: () => assert.rejects(paste, /Nothing was changed/) }), ['Production']);
+    assert.equal(await cluster.get('/pasted'), undefined);
+    await typedIn({ run: paste }, true);
+    assert.ok(await cluster.get('/pasted'));
   });
 
   it('is changed by Undo only after its name is typed', async () => {

@@ -3,6 +3,7 @@ import { LRUCache } from 'lru-cache';
 import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
+import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { writerKey } from '../../../core/etcd/writerKey';
@@ -11,7 +12,9 @@ import { isEditError } from '../../../core/kubernetes/encode/editError';
 import { binaryLanguage } from '../../../manifest/ids';
 import { quoted } from '../../../report/keyInput';
 import { connectedCluster } from '../../shared/connections/connectedSource';
+import { confirmByTyping } from '../../shared/dialogs/confirmation';
 import type { Services } from '../../shared/services';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
 import { pendingKeys } from '../../shared/values/pendingKeys';
 import type { TextOrigin } from '../documentStates';
@@ -89,6 +92,9 @@ export class FileWriter extends DisposableOwner {
       // After a reload, a save can come before the first read.
       origin = { ...origin, base: origin.base ?? (await this.parts.resumedEdits.resume(document)) };
     }
+    if (!origin) {
+      await this.confirmOnProduction(target);
+    }
     const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
     const { result, generation } = await this.save(request).catch(error => {
       if (origin && isEditError(error)) {
@@ -106,6 +112,24 @@ export class FileWriter extends DisposableOwner {
       { ...target, entry },
       { result, content, generation, isFromDocument: origin !== undefined },
     );
+  }
+
+  /**
+   * Saving a document is a confirmation, but pasting a file into the Explorer is none.
+   * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable`.
+   */
+  private async confirmOnProduction({ connectionId, key }: KeyTarget): Promise<void> {
+    const { connections } = this.services;
+    await connections.requireChangeable(connectionId, { isAskedLater: true });
+    const { configuration } = await connectedCluster(connections, connectionId);
+    const expected = textToType(configuration);
+    if (expected === undefined) {
+      return;
+    }
+    const title = l10n.t('Write {0}?', quoted(key));
+    if (!(await confirmByTyping({ title, prompt: typingPrompt(configuration, {}), expected }))) {
+      throw vscode.FileSystemError.NoPermissions(l10n.t('Canceled. Nothing was changed.'));
+    }
   }
 
   /**
