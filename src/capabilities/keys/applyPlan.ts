@@ -15,7 +15,8 @@ import { canUndo, rangeAround, singleWrite, type UndoableWrite } from './undoabl
 export interface PlanTexts {
   /** The title of the progress. */
   readonly task: string;
-  readonly done: (keys: string, all: string) => string;
+  /** @param example A key that was written or deleted; undefined if there is none. */
+  readonly done: (keys: string, all: string, example: Uint8Array | undefined) => string;
 }
 
 /** Returns the part of a change that carries out a plan. After an outage, the change can be resumed, and one Undo reverts all of its parts. */
@@ -36,6 +37,7 @@ export function applyingPlan(
       continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),
     );
     const count = changes.filter(each => each.outcome === 'done').length;
+    const example = changes.find(each => each.outcome === 'done')?.change.key;
     const decided = changes.filter(each => each.outcome !== 'notReached');
     const range = rangeAround(plan.changes);
     const rateOutcome = (): ChangeOutcome['level'] => {
@@ -46,7 +48,11 @@ export function applyingPlan(
     };
     return {
       level: rateOutcome(),
-      sentence: withReason(cluster, outcomeSentences(changes, all, done(numberText(count), keysText(all))), reason),
+      sentence: withReason(
+        cluster,
+        outcomeSentences(changes, all, done(numberText(count), keysText(all), example)),
+        reason,
+      ),
       note: await recoveryNoteOf(changes, store.etcdPrefixes),
       logLine: `Wrote or deleted ${count} of ${all} keys on ${connectionId}`,
       changed: [range],

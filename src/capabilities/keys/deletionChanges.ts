@@ -89,8 +89,7 @@ export async function keyDeletion(
 /** Returns the deletion of the keys of a plan, one by one. Keys that are written after the question stay. */
 export async function plannedDeletion(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
   const keys = plan.changes.map(({ key }) => key);
-  const [first] = keys;
-  if (!first) {
+  if (keys.length === 0) {
     return noChange(l10n.t('These keys were already deleted.'));
   }
   return {
@@ -114,7 +113,10 @@ export async function plannedDeletion(cluster: ChangedCluster, plan: ChangePlan)
       { ...plan, rebase: ignoringStatus(objectReader(cluster).codec) },
       {
         task: l10n.t('Deleting keys'),
-        done: (count, all) => l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(first)),
+        done: (count, all, example) =>
+          example
+            ? l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(example))
+            : l10n.t('Deleted {0} of {1}.', count, all),
       },
     ),
   };

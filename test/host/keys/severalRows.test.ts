@@ -130,7 +130,9 @@ describe('several selected rows', function () {
     );
     assert.equal(valueText(await cluster.get('/a')), 'newer');
     await eventually('the message about the changed key', () =>
-      assertSome(messages, message => /^Deleted 1 of 2 keys, .* Left as they were, .*'\/a'\.$/.test(message)),
+      assertSome(messages, message =>
+        /^Deleted 1 of 2 keys, such as '\/c'\. Left as they were, .*'\/a'\.$/.test(message),
+      ),
     );
   });
 
