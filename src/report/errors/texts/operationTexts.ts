@@ -10,7 +10,7 @@ export function surpriseText(reason: string, member: string | undefined): string
   const name = member === undefined ? l10n.t('A member') : nameText(member);
   const texts: Readonly<Record<Surprise['reason'], string>> = {
     clusterReplaced: l10n.t('The cluster was restored from a backup or replaced by a different one.'),
-    membersChanged: l10n.t('A member was added or removed.'),
+    membersChanged: l10n.t('A member was added, removed or changed.'),
     memberUnreachable: l10n.t('{name} does not answer. Start it to continue.', { name }),
     memberNotAsked: l10n.t(
       '{name} cannot be checked: its address is not safe to contact, or unknown. Add its endpoint to the connection, then check again to continue.',

@@ -24,8 +24,7 @@ import {
 import { runInWindow } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { isMemberTarget } from '../../shared/targets/keyTarget';
-import { clusterToChange } from '../../shared/writes/clusterChanges';
-import { type ConfirmedRun, confirmLongChange } from '../../shared/writes/longChanges';
+import { type ConfirmedRun, clusterToMaintain, confirmLongChange } from '../../shared/writes/longChanges';
 import { askHistoryToKeep } from './historyQuestion';
 
 interface QuestionContext {
@@ -41,7 +40,7 @@ interface MemberInput {
   readonly member?: string;
 }
 
-/** The steps of the guided operations as commands of their own, with the same checks before and after each of them. */
+/** The steps of the guided operations as separate commands, with the same checks before and after each of them. */
 export const singleSteps = {
   defragment: stepCommand(defragmentCapability, chooseMembersToDefragment),
   compact: stepCommand(compactCapability, ({ store, title }) => askHistoryToKeep(store, title)),
@@ -62,23 +61,24 @@ function stepCommand<Input>(
     }
     const { id, name } = connection.configuration;
     // Fails for a read-only connection before the user is asked anything.
-    const source = await clusterToChange(services, id);
+    const source = await clusterToMaintain(services, id);
     const { store } = source;
     const checking = l10n.t("Checking the members of '{0}'", shortened(name));
     const facts = await withCancellableProgress(checking, (_report, signal) => factsForSteps(store, signal));
     const member = facts.members.find(each => isMemberTarget(target) && each.id.toString(16) === target.memberId);
-    const input = await ask({ title, store, facts, member });
+    const named = `${title}: ${shortened(name)}`;
+    const input = await ask({ title: named, store, facts, member });
     if (input === undefined) {
       return;
     }
     const { result: change } = await runInWindow(services, capability, source, input, { title: checking });
     if (!change.apply) {
-      void showInformationMessage(change.question);
+      void showInformationMessage(`${shortened(name)}: ${change.question}`);
       return;
     }
     const apply = await confirmLongChange(services, { change, connectionId: id });
     if (apply) {
-      await applyWithNotification(`${title}: ${shortened(name)}`, change, apply);
+      await applyWithNotification(named, change, apply);
     }
   };
 }

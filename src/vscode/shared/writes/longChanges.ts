@@ -1,11 +1,14 @@
 /** The question and the run of a `LongChange`, for its tab and for the commands that show a notification instead. */
 
-import type { ChangeOutcome, ChangeQuestion } from '../../../capabilities/clusterChange';
+import type { ChangeOutcome } from '../../../capabilities/clusterChange';
+import { connectionLine } from '../../../capabilities/keys/changeLines';
 import type { LongChange, RunObserver } from '../../../capabilities/longChange';
+import type { ClusterSource } from '../../../capabilities/source';
 import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
 import type { Button } from '../../../report/buttons';
+import { connectedCluster } from '../connections/connectedSource';
 import type { Services } from '../services';
-import { askToApply, type ConfirmedChange, clusterToChange } from './clusterChanges';
+import { askToApply, type ConfirmedChange } from './clusterChanges';
 
 export interface PlannedChange<Progress, Own extends Button> {
   readonly change: LongChange<Progress, Own>;
@@ -18,15 +21,20 @@ export type ConfirmedRun<Progress> = ConfirmedChange<ChangeOutcome, Pick<RunObse
 
 /**
  * Asks the question of a change. Returns undefined if there is nothing to do, or if the user declines.
- * @throws EtcdscopeError as `clusterToChange` does.
+ * @throws EtcdscopeError as `clusterToMaintain` does.
  */
 export async function confirmLongChange<Progress>(
   services: Services,
   { change, connectionId }: PlannedChange<Progress, Button>,
 ): Promise<ConfirmedRun<Progress> | undefined> {
-  const typing = connectionId === undefined ? {} : await prepareConnection(services, connectionId);
-  const question = { ...change, ...typing, consequences: [] };
-  const start = await askToApply(services, question, { intro: change.summary });
+  // Planning requires no write access, and the connection can have been marked as production since.
+  const { configuration } = connectionId === undefined ? {} : await clusterToMaintain(services, connectionId);
+  const typing = configuration && {
+    mustType: textToType(configuration),
+    typingPrompt: typingPrompt(configuration, {}),
+  };
+  const intro = configuration ? [connectionLine(configuration), ...change.summary] : change.summary;
+  const start = await askToApply(services, { ...change, ...typing, consequences: [] }, { intro });
   if (!start) {
     return undefined;
   }
@@ -48,13 +56,11 @@ export async function confirmLongChange<Progress>(
 }
 
 /**
- * Makes sure that a connection allows changes, which planning does not require. Returns what must be typed for it now,
- * because it can have been marked as production since the plan was made.
+ * Returns the cluster of a connection that allows changes. Maintenance has its own question, which replaces that before
+ * the first change.
+ * @throws EtcdscopeError as `Connections.requireChangeable`.
  */
-async function prepareConnection(
-  services: Services,
-  connectionId: string,
-): Promise<Pick<ChangeQuestion, 'mustType' | 'typingPrompt'>> {
-  const { configuration } = await clusterToChange(services, connectionId);
-  return { mustType: textToType(configuration), typingPrompt: typingPrompt(configuration, {}) };
+export async function clusterToMaintain({ connections }: Services, connectionId: string): Promise<ClusterSource> {
+  await connections.requireChangeable(connectionId, { isAskedLater: true });
+  return connectedCluster(connections, connectionId);
 }
