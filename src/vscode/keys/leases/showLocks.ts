@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { errorAbout } from '../../../capabilities/errorAbout';
 import {
   clientText,
   type HeldLock,
@@ -113,7 +114,9 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     await openKey(services, { connectionId, key: chosen.key });
   } else if (chosen) {
     const changed = await clusterToChange(services, connectionId);
-    await confirmAndApply(services, changed, lockRelease(changed, { ...held, holder }, clients[1]));
+    await confirmAndApply(services, changed, lockRelease(changed, { ...held, holder }, clients[1])).catch(error => {
+      throw errorAbout(error, { connectionId, key: holder.keyValue.key });
+    });
   }
 }
 
