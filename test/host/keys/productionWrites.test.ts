@@ -7,6 +7,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
 import { replaceFound, searchValues } from '../search/replaceInValues';
 import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';

@@ -6,7 +6,7 @@ describe('the gaps of a report', () => {
   const gap = 'The log lacks its beginning.';
   const findNotice = (section: ReportSection) => {
     const verdict = { level: 'information', sentence: '3 keys', detail: '' } as const;
-    return withGaps({ title: 'Keys', facts: [], verdict, sections: [section] }, [gap]).notice;
+    return withGaps({ title: 'Keys', facts: [], verdict, sections: [section], actions: [] }, [gap]).notice;
   };
 
   it('are not repeated if the report shows them', () => {
