@@ -22,7 +22,8 @@ import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../s
 import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { uriFromKey } from '../shared/targets/keyUri';
-import { clusterToChange, confirmAndApply, confirmed } from '../shared/writes/clusterChanges';
+import { confirmedFiles } from '../shared/values/confirmedFiles';
+import { clusterToChange, confirmAndApply, confirmed, requireSameCluster } from '../shared/writes/clusterChanges';
 import { confirmHazards } from '../shared/writes/confirmHazards';
 import { confirmObjection } from '../shared/writes/confirmObjection';
 import { existingKey, givenKey } from './givenKey';
@@ -121,12 +122,22 @@ async function loadText(services: Services, cluster: ChangedCluster, shown: KeyV
   if (!(await confirmed(valueFileQuestion(cluster, key, file)))) {
     return;
   }
-  if (!(await readIfUnchanged(cluster, shown))) {
+  const current = await requireSameCluster(services.connections, cluster);
+  if (!(await readIfUnchanged({ ...cluster, ...current }, shown))) {
     void showInformationMessage(changedKeyText(key));
     return;
   }
+  const uri = uriFromKey({ connectionId, key });
   const save = async () => {
-    await vscode.workspace.fs.writeFile(uriFromKey({ connectionId, key }), file.bytes);
+    // If the connection has become production during the question, the file system asks for its name.
+    if (cluster.configuration.production) {
+      confirmedFiles.add(uri.toString());
+    }
+    try {
+      await vscode.workspace.fs.writeFile(uri, file.bytes);
+    } finally {
+      confirmedFiles.delete(uri.toString());
+    }
     return [key];
   };
   const note = await recoveryNote([shown], cluster.etcdPrefixes);

@@ -21,7 +21,7 @@ interface Write {
   /** What is typed into the first input box that is not the confirmation. */
   readonly text?: string;
   readonly file?: string;
-  /** Runs while an input box is open: the confirmation, or the only one if nothing is confirmed. */
+  /** Runs while the confirmation is typed; if none is expected, while `text` is typed. */
   readonly whileTyping?: () => Promise<void>;
   /** Runs while a dialog is open. */
   readonly whileAsked?: () => Promise<void>;
@@ -185,6 +185,12 @@ describe('a production connection', function () {
     assert.equal(await cluster.get('/pasted'), undefined);
     await typedIn({ run: paste }, true);
     assert.ok(await cluster.get('/pasted'));
+  });
+
+  it('asks only once for the name before it loads a value from a file', async () => {
+    assert.deepEqual(await typedIn(writes['Load Value from File'] as Write, true), ['Production']);
+    assert.deepEqual((await cluster.get('/a/1'))?.value, bytesFromText('new'));
+    await cluster.put('/a/1', 'old');
   });
 
   it('is changed by Undo only after its name is typed', async () => {

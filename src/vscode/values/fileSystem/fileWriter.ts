@@ -16,6 +16,7 @@ import { confirmByTyping } from '../../shared/dialogs/confirmation';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
+import { confirmedFiles } from '../../shared/values/confirmedFiles';
 import { pendingKeys } from '../../shared/values/pendingKeys';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
@@ -92,7 +93,7 @@ export class FileWriter extends DisposableOwner {
       // After a reload, a save can come before the first read.
       origin = { ...origin, base: origin.base ?? (await this.parts.resumedEdits.resume(document)) };
     }
-    if (!origin) {
+    if (!origin && !confirmedFiles.has(id)) {
       await this.confirmOnProduction(target);
     }
     const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
