@@ -25,7 +25,7 @@ import { closeEditors, startTestCluster, type TestCluster } from './testCluster'
 import { setConnections, untilConnected } from './testConnections';
 
 interface Question {
-  readonly input?: Readonly<Record<string, string | number>>;
+  readonly input?: Readonly<Record<string, string | number | object>>;
   /** The command of VS Code. By default, the one with the title of the capability. */
   readonly command?: CommandName;
   /** What the command is called on, besides the connection. */
@@ -46,10 +46,18 @@ interface Question {
 const deployment = '/registry/deployments/analytics/collector';
 const deployments = '/registry/deployments/';
 
+/** On a busy machine, one of two measurements can exceed the usual limits. */
+const thresholds = Object.fromEntries(
+  ['readLatency', 'requestLatency', 'walFsync', 'backendCommit', 'clockSkew'].map(name => [
+    name,
+    { warning: 60_000, critical: 120_000 },
+  ]),
+);
+
 /** A capability that is not listed is asked without input. */
 const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in CapabilityName]?: Question } => ({
-  health: { varies: 'numbers' },
-  members: { varies: 'numbers' },
+  health: { input: { thresholds }, varies: 'numbers' },
+  members: { input: { thresholds }, varies: 'numbers' },
   load: { varies: 'rows' },
   get: { input: { key: 'deployments -A' }, command: 'openAsTable', target: { prefix: bytesFromText(deployments) } },
   list: { input: { prefix: deployments } },
@@ -65,6 +73,8 @@ const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in C
     picks: ['its own history'],
     typed: earlierRevision,
   },
+  // A window remembers its last analysis.
+  space: { extraSection: 'What Has Changed' },
   audit: { extraSection: 'Objects' },
   watch: { input: { seconds: 1 } },
   'upgrade-check kubernetes': { input: { release: '1.37' }, picks: ['1.37'] },
@@ -121,6 +131,9 @@ const subjectsByNeed = {
 
 type SubjectName = (typeof subjectsByNeed)[keyof Sources][number];
 
+const setThresholds = (value: object | undefined) =>
+  vscode.workspace.getConfiguration('etcdscope').update('health.thresholds', value, vscode.ConfigurationTarget.Global);
+
 const fixture = (path: string) => join(repositoryRoot, 'test/fixtures', path);
 
 describe('every reading capability', function () {
@@ -164,6 +177,7 @@ describe('every reading capability', function () {
     const database = gunzipSync(await readFile(fixture('incidents/quota-late.db.gz')));
     await writeFile(join(folder, 'seed.db'), database);
     await startCluster(join(folder, 'seed.db'));
+    await setThresholds(thresholds);
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });
@@ -171,6 +185,7 @@ describe('every reading capability', function () {
   });
   after(async () => {
     Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
+    await setThresholds(undefined);
     await cluster?.stop();
     await rm(folder, { recursive: true, force: true });
   });
@@ -225,11 +240,13 @@ describe('every reading capability', function () {
         }
       });
 
-      it('gives the same verdict, rows and gaps in a tab, in a terminal and to an agent', async () => {
+      it('gives the same verdict, rows and gaps in a tab, in a terminal and to an agent', async function () {
         const failures: string[] = [];
         for (const name of capabilityNames) {
           const capability = await capabilities[name]();
           if (capability.effect === 'reads' && subjectsByNeed[capability.needs].some(each => each === subjectName)) {
+            // Each capability has the whole time limit, because their number grows.
+            this.timeout(this.timeout());
             await compareFrontEnds(name, capability, subject).catch(error =>
               failures.push(`${name}: ${error.message}`),
             );
@@ -280,7 +297,9 @@ async function askTerminal(
   { options, auditLog }: Subject,
 ): Promise<{ readonly text: string; readonly gaps: readonly string[] }> {
   const words = Object.entries(input).map(([field, value]) =>
-    fields[field]?.isArgument ? String(value) : `${optionName(field)}=${value}`,
+    fields[field]?.isArgument
+      ? String(value)
+      : `${optionName(field)}=${typeof value === 'object' ? JSON.stringify(value) : value}`,
   );
   const args = [
     ...name.split(' '),
@@ -362,8 +381,8 @@ const nextStepSections = ['As It Was Before This', 'More', 'Copy the Write-Ahead
 const nextSteps = /\n +Key: .*| To list more, add .*/g;
 /** Only a tab holds deleted values, and names the version of the extension. */
 const onlyInTab = /\n +The values stay available until .*|(?<=etcdscope) \d+\.\d+\.\d+/g;
-/** A tab shows local times. The revision that a restore starts with is calculated from the current time. */
-const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+Z)?|\b\d{12,13}\b/g;
+/** A tab shows local times. The name and the first revision of a restore are made from the current time. */
+const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+Z)?|\b(\d{12,13}|\d{8}-\d{6})\b/g;
 
 /** Returns the verdict, the notice, and the lines below the titles of the sections. */
 function listLines(text: string, { varies, extraSection }: Question): readonly string[] {
