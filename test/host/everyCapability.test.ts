@@ -20,6 +20,7 @@ import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { runCommandLine } from '../support/commandLine';
 import { assertIncludes, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
+import { patience, setThresholds } from './health/thresholds';
 import { shownListRows, shownReport } from './shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
@@ -46,18 +47,10 @@ interface Question {
 const deployment = '/registry/deployments/analytics/collector';
 const deployments = '/registry/deployments/';
 
-/** On a busy machine, one of two measurements can exceed the usual limits. */
-const thresholds = Object.fromEntries(
-  ['readLatency', 'requestLatency', 'walFsync', 'backendCommit', 'clockSkew'].map(name => [
-    name,
-    { warning: 60_000, critical: 120_000 },
-  ]),
-);
-
 /** A capability that is not listed is asked without input. */
 const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in CapabilityName]?: Question } => ({
-  health: { input: { thresholds }, varies: 'numbers' },
-  members: { input: { thresholds }, varies: 'numbers' },
+  health: { input: { thresholds: patience }, varies: 'numbers' },
+  members: { input: { thresholds: patience }, varies: 'numbers' },
   load: { varies: 'rows' },
   get: { input: { key: 'deployments -A' }, command: 'openAsTable', target: { prefix: bytesFromText(deployments) } },
   list: { input: { prefix: deployments } },
@@ -131,9 +124,6 @@ const subjectsByNeed = {
 
 type SubjectName = (typeof subjectsByNeed)[keyof Sources][number];
 
-const setThresholds = (value: object | undefined) =>
-  vscode.workspace.getConfiguration('etcdscope').update('health.thresholds', value, vscode.ConfigurationTarget.Global);
-
 const fixture = (path: string) => join(repositoryRoot, 'test/fixtures', path);
 
 describe('every reading capability', function () {
@@ -177,7 +167,7 @@ describe('every reading capability', function () {
     const database = gunzipSync(await readFile(fixture('incidents/quota-late.db.gz')));
     await writeFile(join(folder, 'seed.db'), database);
     await startCluster(join(folder, 'seed.db'));
-    await setThresholds(thresholds);
+    await setThresholds(patience);
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });

@@ -5,9 +5,8 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd } from '../../../src/core/etcd';
 import { known } from '../../../src/core/health/healthFacts';
-import type { ThresholdName } from '../../../src/core/health/thresholds';
 import { commands } from '../../../src/manifest/commands';
-import { extensionId, panels, settings } from '../../../src/manifest/ids';
+import { extensionId, panels } from '../../../src/manifest/ids';
 import type { ReportView } from '../../../src/report/reportView';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { Health } from '../../../src/vscode/health/health';
@@ -24,25 +23,9 @@ import { exportedReport } from '../shared/exportedReport';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 import { servicesOver } from '../testServices';
+import { patience, setThresholds } from './thresholds';
 
 const connectionId = 'examined';
-
-/** How fast a cluster is that was just started, on a machine that does other work as well, is not what is looked at here. */
-const patience = Object.fromEntries(
-  (
-    [
-      'readLatency',
-      'requestLatency',
-      'peerRoundTrip',
-      'walFsync',
-      'backendCommit',
-      'leaderChanges',
-      'proposalsFailed',
-      'proposalsPending',
-      'clockSkew',
-    ] as const satisfies readonly ThresholdName[]
-  ).map(name => [name, { warning: 1e9, critical: 1e9 }]),
-);
 
 /** Health checks with a status bar entry of their own, which goes with them. */
 function healthOf(services: Services): Health {
@@ -391,10 +374,4 @@ function reports(): readonly vscode.Tab[] {
   return vscode.window.tabGroups.all
     .flatMap(({ tabs }) => tabs)
     .filter(({ input }) => input instanceof vscode.TabInputWebview && input.viewType.endsWith(panels.pages));
-}
-
-async function setThresholds(value: unknown): Promise<void> {
-  await vscode.workspace
-    .getConfiguration(settings.section)
-    .update(settings.healthThresholds, value, vscode.ConfigurationTarget.Global);
 }
