@@ -3,15 +3,10 @@ import type { Capability, Sources } from '../../src/capabilities/capability';
 import { type Host, type Opened, runCapability } from '../../src/capabilities/runCapability';
 import type { Button } from '../../src/report/buttons';
 
-/** Runs a capability as a terminal does that has no keys, logs or other sources, unless `host` gives them. */
-export function runToAnswer<Needs extends keyof Sources, Input, Result, Own extends Button>(
-  capability: Capability<Needs, Input, Result, Own>,
-  opened: NoInfer<Opened<Needs>>,
-  input: NoInfer<Input>,
-  host: Partial<Host> = {},
-): Promise<Answer<Input, Result, Own>> {
+/** Returns the host of a terminal that has no keys, logs or other sources, unless `host` gives them. */
+export function createTestHost(host: Partial<Host> = {}): Host {
   const nothing = async () => undefined;
-  return runCapability(capability, opened, input, {
+  return {
     medium: 'terminal',
     progress: () => undefined,
     warn: () => undefined,
@@ -24,7 +19,17 @@ export function runToAnswer<Needs extends keyof Sources, Input, Result, Own exte
     createConcealer: () => undefined,
     ...host,
     signal: host.signal ?? new AbortController().signal,
-  });
+  };
+}
+
+/** Runs a capability with {@link createTestHost}. */
+export function runToAnswer<Needs extends keyof Sources, Input, Result, Own extends Button>(
+  capability: Capability<Needs, Input, Result, Own>,
+  opened: NoInfer<Opened<Needs>>,
+  input: NoInfer<Input>,
+  host: Partial<Host> = {},
+): Promise<Answer<Input, Result, Own>> {
+  return runCapability(capability, opened, input, createTestHost(host));
 }
 
 /** Like {@link runToAnswer}, and returns only the result. */

@@ -1,15 +1,15 @@
 import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
-import { runCapability } from '../../capabilities/runCapability';
+import { type Host, runCapability } from '../../capabilities/runCapability';
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
 import type { HealthReport } from '../../core/health/healthReport';
 import type { ThresholdChanges } from '../../core/health/thresholds';
 import { connectedServer } from '../shared/connections/connectedSource';
-import { createWindowHost, type HostServices } from '../shared/runInWindow';
+import type { Connections } from '../shared/connections/connection';
 
 export interface ExamineOptions {
   readonly changes: ThresholdChanges;
-  readonly signal: AbortSignal;
+  readonly host: Host;
   /** See `CollectFactsOptions`. */
   readonly isLight?: boolean;
   /** True to ask only the members, and to keep what the previous check has found in the keys. */
@@ -26,11 +26,10 @@ export interface ExamineOptions {
  *   `store.notLive` for a snapshot.
  */
 export async function examine(
-  services: HostServices,
+  connections: Connections,
   connectionId: string,
-  { changes, signal, isLight = false, keepsKeys, previous, earlier }: ExamineOptions,
+  { changes, host, isLight = false, keepsKeys, previous, earlier }: ExamineOptions,
 ): Promise<HealthOutcome> {
-  const { connections } = services;
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
   let source: ClusterSource;
@@ -45,6 +44,6 @@ export async function examine(
   }
   const keysFrom = keepsKeys && earlier && previous?.kind === 'examined' ? previous.facts : undefined;
   const input = { thresholds: changes, isLight, earlier, keysFrom };
-  const { result } = await runCapability(healthCapability, source, input, createWindowHost(services, signal));
+  const { result } = await runCapability(healthCapability, source, input, host);
   return { ...result, ...known };
 }

@@ -24,6 +24,7 @@ import { type Connection, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';
 import { setStatusBarMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { saveReport } from '../shared/dialogs/saveReport';
+import { createWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { healthThresholds } from '../shared/settings';
 import { examine } from './examine';
@@ -72,9 +73,9 @@ export class Health extends DisposableOwner {
     this.wording = { connections };
     this.checks = this.disposables.add(
       new HealthChecks((connectionId, signal, scope) =>
-        examine(services, connectionId, {
+        examine(connections, connectionId, {
           changes: this.thresholds(),
-          signal,
+          host: createWindowHost(services, signal),
           isLight: !this.fullyChecked.has(connectionId),
           keepsKeys: scope === 'members',
           previous: this.checks.last(connectionId),

@@ -37,7 +37,7 @@ describe('the SQLite database of kine', () => {
         await textOf(path, 'history', '/registry/configmaps/shop/theme'),
         /5 .* green → blue\n +4 .* red → green/,
       );
-      assert.match(await textOf(path, 'deleted'), / 6 +\/registry\/configmaps\/shop\/old/);
+      assert.match(await textOf(path, 'deleted', '--all'), / 6 +\/registry\/configmaps\/shop\/old/);
     });
   }
 

@@ -78,7 +78,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   why: [{ key: '/registry/secrets/shop/db' }, /no trouble with Secret shop\/db/],
   locks: [{}, /has no locks/],
   wal: [{}, /No keys are missing/],
-  diff: [{ since: '2' }, /3 created, 0 changed, 0 deleted/],
+  diff: [{ since: '2' }, /\b3 created(?!,)/],
   watch: [{ since: '1', seconds: 1 }, /Writes received in 1 s/],
   export: [{}, /4 keys to export/],
   manifests: [{ namespace: 'shop' }, /Objects to export: 3, Secrets among them: 1/],

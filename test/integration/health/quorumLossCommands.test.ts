@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { openAtRest } from '../../../src/capabilities/encryption/atRest/openAtRest';
 import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
@@ -12,21 +11,17 @@ import type { Button } from '../../../src/report/buttons';
 import type { ReportFinding } from '../../../src/report/reportView';
 import { examine } from '../../../src/vscode/health/examine';
 import type { Connections } from '../../../src/vscode/shared/connections/connection';
-import type { HostServices } from '../../../src/vscode/shared/runInWindow';
 import { withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
-import { connectedTo, sourceOver } from '../../support/sources';
+import { createTestHost } from '../../support/runInTest';
+import { connectedTo } from '../../support/sources';
 
 it('the commands against a lost quorum are those for the cluster that was there before @slow', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
     const store = await open();
     await store.put(bytesFromText('/registry/namespaces/default'), bytesFromText('{}'));
     const check = (previous?: HealthOutcome) =>
-      examine(servicesFor(store, etcd.endpoints), 'lab', {
-        changes: {},
-        signal: new AbortController().signal,
-        previous,
-      });
+      examine(connectionsTo(store, etcd.endpoints), 'lab', { changes: {}, host: createTestHost(), previous });
     const before = await check();
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
     const after = await check(before);
@@ -53,9 +48,9 @@ it('members that left or never came are named, and not called unhealthy', () =>
     const endpoints = [...etcd.endpoints, old];
     const store = await open({ endpoints });
     await etcd.etcdctl(['member', 'add', 'node-4', '--learner', '--peer-urls=http://127.0.0.1:1']);
-    const outcome = await examine(servicesFor(store, endpoints), 'lab', {
+    const outcome = await examine(connectionsTo(store, endpoints), 'lab', {
       changes: {},
-      signal: new AbortController().signal,
+      host: createTestHost(),
       previous: undefined,
     });
     const findings = findingsOf(outcome);
@@ -94,8 +89,4 @@ function commandsOf(outcome: HealthOutcome): string {
 function connectionsTo(store: EtcdStore, endpoints: readonly string[]): Connections {
   const connection = connectedTo(clusterSource({ id: 'lab', name: 'Lab', endpoints }, store));
   return { connect: async () => undefined, find: () => connection } as Partial<Connections> as Connections;
-}
-
-function servicesFor(store: EtcdStore, endpoints: readonly string[]): HostServices {
-  return { connections: connectionsTo(store, endpoints), atRest: openAtRest(sourceOver(store)) };
 }

@@ -301,8 +301,9 @@ describe('the imports', () => {
     assert.deepEqual(wrong.map(described), []);
   });
 
-  it('lead from no unit test to vscode, which would stop the whole run', () => {
-    const reached = new Set(importsBelow('test/unit').flatMap(({ to, isType }) => (isType ? [] : (to ?? []))));
+  it('lead from no test in plain Node to vscode, which would stop the whole run', () => {
+    const tests = importsBelow('test/unit', 'test/integration', 'test/controlPlane', 'test/nodes', 'test/kine');
+    const reached = new Set(tests.flatMap(({ to, isType }) => (isType ? [] : (to ?? []))));
     const wrong: Import[] = [];
     for (const file of reached) {
       for (const each of imports.filter(
