@@ -127,16 +127,16 @@ async function loadText(services: Services, cluster: ChangedCluster, shown: KeyV
     void showInformationMessage(changedKeyText(key));
     return;
   }
-  const uri = uriFromKey({ connectionId, key });
+  const id = uriFromKey({ connectionId, key }).toString();
   const save = async () => {
     // If the connection has become production during the question, the file system asks for its name.
     if (cluster.configuration.production) {
-      confirmedFiles.add(uri.toString());
+      confirmedFiles.add(id);
     }
     try {
-      await vscode.workspace.fs.writeFile(uri, file.bytes);
+      await vscode.workspace.fs.writeFile(uriFromKey({ connectionId, key }), file.bytes);
     } finally {
-      confirmedFiles.delete(uri.toString());
+      confirmedFiles.delete(id);
     }
     return [key];
   };
