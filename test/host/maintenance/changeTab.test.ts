@@ -8,12 +8,13 @@ import { assertSome, eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
 import { pressButton, shownReport } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+import { setConnections, untilConnected } from '../testConnections';
 
 describe('the tab of a long change', function () {
   this.timeout(120_000);
   let cluster: TestCluster;
-  const { showInformationMessage, showInputBox, showQuickPick, showWarningMessage } = vscode.window;
-  const original = { showInformationMessage, showInputBox, showQuickPick, showWarningMessage };
+  const { showErrorMessage, showInformationMessage, showInputBox, showQuickPick, showWarningMessage } = vscode.window;
+  const original = { showErrorMessage, showInformationMessage, showInputBox, showQuickPick, showWarningMessage };
   const { now } = Date;
   const writable = { connectionId: 'writable' };
   const key = bytesFromText('/key');
@@ -47,6 +48,7 @@ describe('the tab of a long change', function () {
       return second;
     };
     Object.assign(vscode.window, {
+      showErrorMessage: async (text: string) => void shown.push(text),
       showInformationMessage: showMessage,
       showWarningMessage: showMessage,
       showQuickPick: async ([first]: readonly vscode.QuickPickItem[]) => first,
@@ -128,6 +130,34 @@ describe('the tab of a long change', function () {
     await vscode.commands.executeCommand(commands.freeSpace, writable);
     await verdict(/^Not needed/);
     await cluster.store.range({ key, revision });
+  });
+
+  /** Presses a button while the connection has a different address of the same cluster ID, as that of a clone is. */
+  async function assertRefusedElsewhere(button: string): Promise<void> {
+    await setConnections([{ id: 'writable', name: 'Writable', endpoints: cluster.frozenEndpoints }]);
+    try {
+      await untilConnected('writable');
+      await pressButton(button);
+      await message(/the settings of 'Writable' .* were changed/);
+    } finally {
+      await setConnections(cluster.connections);
+      await untilConnected('writable');
+      await untilConnected('production');
+    }
+  }
+
+  it('frees no space at a different address than that of the plan', async () => {
+    const revision = await planWithoutHistory('writable');
+    await assertRefusedElsewhere('Free Space…');
+    await cluster.store.range({ key, revision });
+  });
+
+  it('adds no member at a different address than that of the plan', async () => {
+    typed = ['http://127.0.0.1:9', 'joining'];
+    await vscode.commands.executeCommand(commands.addMember, writable);
+    await verdict(/^joining will join the cluster/);
+    await assertRefusedElsewhere('Add Member…');
+    assert.equal((await collectMembers(cluster.store)).members.length, 1);
   });
 
   // This comes after the others, because a cluster that was just compacted has no plan.
