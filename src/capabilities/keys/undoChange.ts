@@ -53,7 +53,8 @@ export function undoChange(target: UndoTarget, write: UndoableWrite): UndoChange
     task,
     apply: async ({ signal, writer }) => {
       const cluster = await target.connect();
-      const store = await writer(cluster);
+      // The writer compares the connection with the settings that the question has named.
+      const store = await writer({ ...cluster, configuration });
       const options = { states, signal, codec: valueCodec(target, connectionId) };
       const result = await journaled(store, journalEntry(connectionId, write, task), () =>
         takeBack({ store, reader: cluster.reader }, write, options),

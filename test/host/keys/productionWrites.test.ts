@@ -187,6 +187,23 @@ describe('a production connection', function () {
     assert.ok(await cluster.get('/pasted'));
   });
 
+  it('gets no file from the Explorer if it gets a different address during the question', async () => {
+    const paste = async () =>
+      vscode.workspace.fs.copy(vscode.Uri.file(join(folder, 'value')), uriOf('/redirected', 'production'));
+    const whileTyping = () => connect({ endpoints: cluster.frozenEndpoints });
+    await typedIn({ run: () => assert.rejects(paste, edited), whileTyping }, true);
+    assert.equal(await cluster.get('/redirected'), undefined);
+  });
+
+  it('is not changed by Undo if it gets a different address during the question', async () => {
+    await typedIn(writes['Import Keys'] as Write, true);
+    const revision = await readRevision();
+    const whileTyping = () => connect({ endpoints: cluster.frozenEndpoints });
+    await typedIn({ run: () => call(commands.undoLastChange), whileTyping, error: edited }, true);
+    assert.equal(await readRevision(), revision);
+    await cluster.put('/a/1', 'old');
+  });
+
   it('asks only once for the name before it loads a value from a file', async () => {
     assert.deepEqual(await typedIn(writes['Load Value from File'] as Write, true), ['Production']);
     assert.deepEqual((await cluster.get('/a/1'))?.value, bytesFromText('new'));

@@ -18,6 +18,7 @@ import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
 import { confirmedFiles } from '../../shared/values/confirmedFiles';
 import { pendingKeys } from '../../shared/values/pendingKeys';
+import { requireSameCluster } from '../../shared/writes/clusterChanges';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';
@@ -117,12 +118,13 @@ export class FileWriter extends DisposableOwner {
 
   /**
    * Saving a document is a confirmation, but pasting a file into the Explorer is none.
-   * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable`.
+   * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable` and `requireSameCluster`.
    */
   private async confirmOnProduction({ connectionId, key }: KeyTarget): Promise<void> {
     const { connections } = this.services;
     await connections.requireChangeable(connectionId, { isAskedLater: true });
-    const { configuration } = await connectedCluster(connections, connectionId);
+    const cluster = await connectedCluster(connections, connectionId);
+    const { configuration } = cluster;
     const expected = textToType(configuration);
     if (expected === undefined) {
       return;
@@ -131,6 +133,7 @@ export class FileWriter extends DisposableOwner {
     if (!(await confirmByTyping({ title, prompt: typingPrompt(configuration, {}), expected }))) {
       throw vscode.FileSystemError.NoPermissions(l10n.t('Canceled. Nothing was changed.'));
     }
+    await requireSameCluster(connections, cluster);
   }
 
   /**
