@@ -2,40 +2,28 @@
 
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
-import { bytesFromText } from '../../core/base/bytes';
-import { throwUnless } from '../../core/base/errors';
-import { visible } from '../../core/base/visible';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
-import { readKey } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
-import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
-import { corruptedAt } from '../../core/kubernetes/corruption';
-import type { DecodedValue } from '../../core/kubernetes/decodedValue';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { type JsonObject, objectAt } from '../../core/kubernetes/json';
+import type { JsonObject } from '../../core/kubernetes/json';
 import { matchesSelector } from '../../core/kubernetes/references/selectors';
-import { describeRegistryKey, type RegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
-import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
-import { readCustomTable } from '../../core/kubernetes/tables/customTable';
-import type { ObjectHealth, TableLayout } from '../../core/kubernetes/tables/tableLayout';
-import type { TableColumn } from '../../report/buildTable';
+import { cellText } from '../../core/kubernetes/tables/cells';
 import { keysText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { timeOfRevision } from '../history/revisionTimes';
-import { readerAt, readShownContent } from '../keyContent';
-import { definitions } from '../search/resourceDirectories';
+import { readerAt } from '../keyContent';
 import { currentStore, type Source } from '../source';
 import { type SourceFacts, sourceFacts } from '../sourceFacts';
+import { type ObjectCells, type ObjectRows, openObjectRows } from './objectRows';
 
 export interface ObjectRow {
   /** In the notation of `keyText`. */
   readonly key: string;
   /** One for each heading, without control characters. */
   readonly cells: readonly string[];
-  readonly health: ObjectHealth | 'unreadable';
+  readonly health: ObjectCells['health'];
 }
 
 export interface ObjectTable {
@@ -55,14 +43,6 @@ export interface ObjectTables {
   readonly isPartial: boolean;
 }
 
-/** A row before it is known which columns the table has. Its texts have no control characters. */
-interface SummarizedObject extends Omit<ObjectRow, 'cells'> {
-  readonly namespace: string;
-  readonly name: string;
-  /** One for each column of the layout. */
-  readonly summary: readonly string[];
-}
-
 export interface TableRequest {
   /** Each has the objects of one resource, in all namespaces or in one. */
   readonly directories: readonly Uint8Array[];
@@ -73,8 +53,6 @@ export interface TableRequest {
 
 /** Kubernetes supports 150,000 Pods. The answer to an agent has room for a hundred rows. */
 const [maxRows, maxConcealedRows] = [500_000, 100];
-/** The message of an Event has up to 1 KiB. */
-const maxCellLength = 1024;
 
 /** An object that cannot be read is a row that says so, whatever the selector. @throws any error of the reader. */
 export async function readObjectTables(
@@ -131,108 +109,61 @@ class TableReading {
   }
 
   async readTable(directory: Uint8Array): Promise<ObjectTable> {
-    const described = describeRegistryKey(directory, this.reader.etcdPrefixes);
-    const layout = described
-      ? (findBuiltInTable(described) ?? (await this.readCustomLayout(directory, described)))
-      : ageTable;
-    const rows = await this.readRows(directory, layout);
-    const nameColumns = [
-      { title: 'NAMESPACE', cell: row => row.namespace, isShown: rows.some(row => row.namespace !== '') },
-      { title: 'NAME', cell: row => row.name, isShown: !layout.hidesName },
-    ] satisfies readonly TableColumn<SummarizedObject>[];
-    const shown = nameColumns.filter(({ isShown }) => isShown);
+    const { selector, directories } = this.request;
+    const objectRows = await openObjectRows(this.reader, directory, this.context, {
+      width: 'narrow',
+      withLabels: selector !== undefined,
+      namesKind: directories.length > 1,
+    });
+    const objects = await this.readObjects(directory, objectRows);
+    const hasNamespaces = objects.some(({ object }) => object.namespace !== '');
+    const arrange = (namespace: string, name: string, others: readonly string[]) => [
+      ...(hasNamespaces ? [namespace] : []),
+      ...(objectRows.hidesName ? [] : [name]),
+      ...others,
+    ];
     return {
       directory,
-      resource: described?.resource ?? keyText(directory),
-      head: [...shown.map(({ title }) => title), ...layout.columns.map(cleanCell)],
-      rows: rows.map(row => ({
-        key: row.key,
-        cells: [...shown.map(({ cell }) => cell(row)), ...row.summary],
-        health: row.health,
+      resource: objectRows.resource,
+      head: arrange(
+        'NAMESPACE',
+        'NAME',
+        objectRows.columns.map(({ title }) => title),
+      ),
+      rows: objects.map(({ key, object: { namespace, name, cells, health } }) => ({
+        key,
+        cells: arrange(
+          namespace,
+          name,
+          cells.map(cell => cellText(cell, this.now)),
+        ),
+        health,
       })),
     };
   }
 
-  private async readCustomLayout(directory: Uint8Array, { resource, group }: RegistryKey): Promise<TableLayout> {
-    const { reader, context } = this;
-    const key = bytesFromText(`${registryOfKey(directory, reader.etcdPrefixes)}/${definitions}${resource}.${group}`);
-    const stored = await readKey(reader, key, { signal: context.signal }).catch(
-      error => void throwUnless(error, 'auth.permissionDenied', 'log.valueMissing'),
-    );
-    return readCustomTable(stored && decodeValue(key, await readShownContent(stored, context)).object);
-  }
-
-  private async readRows(directory: Uint8Array, layout: TableLayout): Promise<readonly SummarizedObject[]> {
-    const { context } = this;
-    const rows: SummarizedObject[] = [];
-    const nameStart = keyText(directory).length;
-    for await (const { keyValues, revision } of walkValues(this.reader, [directory], {
-      signal: context.signal,
-      sharesMemory: true,
-    })) {
+  private async readObjects(directory: Uint8Array, objectRows: ObjectRows) {
+    const { selector } = this.request;
+    const objects: { readonly key: string; readonly object: ObjectCells }[] = [];
+    const options = { signal: this.context.signal, sharesMemory: true };
+    for await (const { keyValues, revision } of walkValues(this.reader, [directory], options)) {
       this.revision = revision;
       await yieldIfDue();
       for (const stored of keyValues) {
-        const value =
-          context.conceal || isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
-        const row = this.makeRow(keyText(stored.key), nameStart, decodeForTable(layout, value), layout);
-        if (!row) {
+        const object = await objectRows.summarize(stored);
+        if (object.health === 'unreadable') {
+          this.unreadable++;
+        }
+        if (selector && object.labels && !matchesSelector(selector, object.labels)) {
           continue;
         }
         if (this.rowsLeft-- <= 0) {
           this.isPartial = true;
-          return rows;
+          return objects;
         }
-        rows.push(row);
+        objects.push({ key: keyText(stored.key), object });
       }
     }
-    return rows;
+    return objects;
   }
-
-  /** Returns undefined if the selector does not match. */
-  private makeRow(
-    key: string,
-    nameStart: number,
-    decoded: DecodedValue,
-    layout: TableLayout,
-  ): SummarizedObject | undefined {
-    const { selector, directories } = this.request;
-    const [first = '', ...rest] = key.slice(nameStart).split('/');
-    const namespace = rest.length > 0 ? cleanCell(first) : '';
-    const name = rest.length > 0 ? rest.join('/') : first;
-    const { object, format } = decoded;
-    if (object === undefined || corruptedAt(decoded) !== undefined) {
-      this.unreadable++;
-      const mark = format === 'encrypted' ? '<encrypted>' : '<unreadable>';
-      const cells = layout.columns.map((_, column) =>
-        column === 0 ? `${mark}${layout.hidesName ? ` ${name}` : ''}` : '',
-      );
-      return { key, namespace, name: cleanCell(name), summary: cells.map(cleanCell), health: 'unreadable' };
-    }
-    if (selector && !matchesSelector(selector, objectAt(object, 'metadata', 'labels'))) {
-      return undefined;
-    }
-    const { cells, health = 'neutral' } = summarizeRow(layout, object, this.now);
-    return {
-      key,
-      namespace,
-      name: cleanCell(directories.length > 1 ? `${nameKind(decoded)}/${name}` : name),
-      summary: cells.map(cleanCell),
-      health,
-    };
-  }
-}
-
-/** Returns `pod` or `deployment.apps`. */
-function nameKind({ apiVersion = '', kind = '' }: DecodedValue): string {
-  return [kind.toLowerCase(), ...apiVersion.split('/').slice(0, -1)].join('.');
-}
-
-/** As in kubectl, a cell ends with its first line. */
-function cleanCell(text: string): string {
-  if (text.length <= maxCellLength && /^[ -~]*$/.test(text)) {
-    return text;
-  }
-  const [line = ''] = text.slice(0, maxCellLength).split(/[\f\n\r]/, 1);
-  return visible(line) + (line.length < text.length ? '...' : '');
 }

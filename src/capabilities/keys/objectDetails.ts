@@ -76,9 +76,9 @@ export function detailsOfValue(
 function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick<ObjectDetails, 'status' | 'health'> {
   const hasState =
     described && described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
-  const layout = hasState ? findBuiltInTable(described) : undefined;
+  const layout = hasState ? findBuiltInTable(described)?.narrow : undefined;
   const object = layout && wholeObject(decodeForTable(layout, value));
-  const { status, health } = (object && summarizeRow(layout, object, 0)) ?? {};
+  const { status, health } = (object && summarizeRow(layout, object)) ?? {};
   return status ? { status: status.slice(0, maxPreviewBytes), health } : {};
 }
 

@@ -9,7 +9,7 @@ import {
   type TableButton,
 } from '../../capabilities/browse';
 import { keyText } from '../../core/keyspace/keyText';
-import { measureCell } from '../../core/kubernetes/tables/tableLayout';
+import { measureCell } from '../../core/kubernetes/tables/cells';
 import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import type { ListPage, ListQuery } from '../../report/reportView';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { detailsOfPlainKey } from '../../../src/capabilities/keys/objectDetails';
 import { type JsonValue, textAt } from '../../../src/core/kubernetes/json';
-import { formatKubectlDuration } from '../../../src/core/kubernetes/tables/tableLayout';
+import { formatKubectlDuration } from '../../../src/core/kubernetes/tables/cells';
 import { runCommandLine } from '../../support/commandLine';
 import { readCells, recordedSnapshot, recordedTables } from '../../support/kubectlTables';
 

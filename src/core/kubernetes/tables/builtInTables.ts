@@ -13,30 +13,40 @@ import {
   textAt,
   timeAt,
 } from '../json';
+import type { OmitsField } from '../protobuf/decodeMessage';
 import type { RegistryKey } from '../registryPath';
+import { type Cell, formatKubectlDuration } from './cells';
 import { podTable } from './podTable';
 import {
+  ageSince,
   findStatusCondition,
-  formatAge,
-  formatObjectAge,
   isConditionTrue,
+  none,
   type ObjectHealth,
   type ObjectSummary,
+  objectAge,
   type TableLayout,
+  type TableLayouts,
 } from './tableLayout';
 
-type Cell = (object: JsonValue, now: number) => string;
+type ReadCell = (object: JsonValue) => Cell;
+/** By their titles. */
+type Columns = Readonly<Record<string, ReadCell | { readonly wide: ReadCell }>>;
 type Judge = (object: JsonValue) => Omit<ObjectSummary, 'cells'>;
 
-const [none, unset] = ['<none>', '<unset>'];
-const age = formatObjectAge;
+const unset = '<unset>';
+const age = objectAge;
 
-function table(cells: Readonly<Record<string, Cell>>, judge?: Judge): TableLayout {
-  const all = Object.values(cells);
-  return {
-    columns: Object.keys(cells),
-    summarize: (object, now) => ({ cells: all.map(cell => cell(object, now)), ...judge?.(object) }),
-  };
+function table(columns: Columns, judge?: Judge, traits?: Pick<TableLayout, 'hidesName'>): TableLayouts {
+  const all = Object.entries(columns).map(([title, column]) =>
+    'wide' in column ? { title, isWide: true, read: column.wide } : { title, isWide: false, read: column },
+  );
+  const layOut = (shown: typeof all): TableLayout => ({
+    ...traits,
+    columns: shown.map(({ title, isWide }) => ({ title, isWide })),
+    summarize: object => ({ cells: shown.map(({ read }) => read(object)), ...judge?.(object) }),
+  });
+  return { narrow: layOut(all.filter(({ isWide }) => !isWide)), wide: layOut(all) };
 }
 
 const textIn =
@@ -68,7 +78,7 @@ function judgeReplicas(
   return { status, health: desired === 0 ? 'neutral' : 'good' };
 }
 
-const readyReplicas: Cell = object => judgeReplicas(object).status;
+const readyReplicas: ReadCell = object => judgeReplicas(object).status;
 
 function nodeSelector(object: JsonValue): string {
   const labels = objectAt(object, 'spec', 'template', 'spec', 'nodeSelector');
@@ -88,14 +98,18 @@ function jobCompletions(job: JsonValue): string {
   return `${countIn('status.succeeded')(job)}/${wanted}`;
 }
 
-function jobDuration(job: JsonValue, now: number): string {
+function jobDuration(job: JsonValue): Cell {
   const start = timeAt(job, 'status', 'startTime');
-  return start === undefined ? '' : formatAge(start, timeAt(job, 'status', 'completionTime') ?? now);
+  if (start === undefined) {
+    return '';
+  }
+  const end = timeAt(job, 'status', 'completionTime');
+  return end === undefined ? ageSince(start) : formatKubectlDuration(end - start);
 }
 
-function lastSchedule(cronJob: JsonValue, now: number): string {
+function lastSchedule(cronJob: JsonValue): Cell {
   const time = timeAt(cronJob, 'status', 'lastScheduleTime');
-  return time === undefined ? none : formatAge(time, now);
+  return time === undefined ? none : ageSince(time);
 }
 
 function listBalancers(object: JsonValue): readonly string[] {
@@ -163,10 +177,10 @@ const judgeVolume = judgeBy(volumePhase, {
   Failed: 'bad',
 });
 const ifBound =
-  (cell: Cell): Cell =>
-  (claim, now) =>
-    textAt(claim, 'spec', 'volumeName') ? cell(claim, now) : '';
-const volumeClasses: Readonly<Record<string, Cell>> = {
+  (cell: ReadCell): ReadCell =>
+  claim =>
+    textAt(claim, 'spec', 'volumeName') ? cell(claim) : '';
+const volumeClasses: Columns = {
   STORAGECLASS: object =>
     textAt(object, 'metadata', 'annotations', 'volume.beta.kubernetes.io/storage-class') ??
     textIn('spec.storageClassName')(object),
@@ -178,22 +192,21 @@ function volumeClaim(volume: JsonValue): string {
   return claimRef ? `${textIn('namespace')(claimRef)}/${textIn('name')(claimRef)}` : '';
 }
 
-const entryCount: Cell = object =>
+const entryCount: ReadCell = object =>
   String(Object.keys({ ...objectAt(object, 'data'), ...objectAt(object, 'binaryData') }).length);
 
-const lastSeen: Cell = (event, now) =>
-  formatAge(
+const lastSeen: ReadCell = event =>
+  ageSince(
     timeAt(event, 'series', 'lastObservedTime') ??
       timeAt(event, 'lastTimestamp') ??
       timeAt(event, 'firstTimestamp') ??
       timeAt(event, 'eventTime'),
-    now,
   );
-const eventTarget: Cell = event =>
+const eventTarget: ReadCell = event =>
   [textIn('involvedObject.kind')(event).toLowerCase(), textIn('involvedObject.name')(event)].filter(Boolean).join('/');
 
 /** By the name of the resource. */
-const tables = new Map<string, TableLayout>(
+const tables = new Map<string, TableLayouts>(
   Object.entries({
     pods: podTable,
     deployments: table(
@@ -294,22 +307,20 @@ const tables = new Map<string, TableLayout>(
     ),
     configmaps: table({ DATA: entryCount, AGE: age }),
     secrets: table({ TYPE: textIn('type'), DATA: entryCount, AGE: age }),
-    events: {
-      hidesName: true,
-      ...table(
-        {
-          'LAST SEEN': lastSeen,
-          TYPE: textIn('type'),
-          REASON: textIn('reason'),
-          OBJECT: eventTarget,
-          MESSAGE: event => textIn('message')(event).trim(),
-        },
-        event => ({
-          status: textAt(event, 'reason'),
-          health: textAt(event, 'type') === 'Warning' ? 'warning' : 'neutral',
-        }),
-      ),
-    },
+    events: table(
+      {
+        'LAST SEEN': lastSeen,
+        TYPE: textIn('type'),
+        REASON: textIn('reason'),
+        OBJECT: eventTarget,
+        MESSAGE: event => textIn('message')(event).trim(),
+      },
+      event => ({
+        status: textAt(event, 'reason'),
+        health: textAt(event, 'type') === 'Warning' ? 'warning' : 'neutral',
+      }),
+      { hidesName: true },
+    ),
   }),
 );
 
@@ -317,19 +328,26 @@ const tables = new Map<string, TableLayout>(
 export const ageTable = table({ AGE: age });
 
 /** A custom resource can have the name of a built-in one, as the Services of Knative have. */
-export function findBuiltInTable({ resource, what }: RegistryKey): TableLayout | undefined {
+export function findBuiltInTable({ resource, what }: RegistryKey): TableLayouts | undefined {
   return what === 'customResource' ? undefined : tables.get(resource);
 }
 
+const omitsManagedFields: OmitsField = name => name === 'managedFields';
+
 /** Decodes what a table needs of a value. Never write the result back. */
-export function decodeForTable(layout: TableLayout, value: Uint8Array): DecodedValue {
-  return decodePartly(value, layout.omits ?? (name => name === 'managedFields'), 'structure');
+export function decodeForTable(layout: TableLayout, value: Uint8Array, { withLabels = false } = {}): DecodedValue {
+  const { omits = omitsManagedFields } = layout;
+  return decodePartly(
+    value,
+    withLabels ? (name, depth) => name !== 'labels' && omits(name, depth) : omits,
+    'structure',
+  );
 }
 
 /** Like the `summarize` of a layout, with the state of an object whose table does not show that it is being deleted. */
-export function summarizeRow(layout: TableLayout, object: JsonValue, now: number): ObjectSummary {
-  const summary = layout.summarize(object, now);
-  return isBeingDeleted(object) && layout !== podTable
+export function summarizeRow(layout: TableLayout, object: JsonValue): ObjectSummary {
+  const summary = layout.summarize(object);
+  return isBeingDeleted(object) && !layout.showsDeletion
     ? { ...summary, status: 'Terminating', health: 'warning' }
     : summary;
 }

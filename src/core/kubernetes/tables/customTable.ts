@@ -2,39 +2,41 @@
 
 import { type JsonValue, objectAt, objectsAt, textAt } from '../json';
 import { ageTable } from './builtInTables';
+import type { Cell } from './cells';
 import { compileJsonPath } from './jsonPath';
-import { formatAge, type TableLayout } from './tableLayout';
+import type { TableLayout, TableWidth } from './tableLayout';
 
 const maxColumns = 30;
 
-/** Returns the columns of the version in which objects are stored, without those that only `-o wide` shows. */
-export function readCustomTable(definition: JsonValue | undefined): TableLayout {
+/** Returns the columns of the version in which objects are stored. */
+export function readCustomTable(definition: JsonValue | undefined, width: TableWidth): TableLayout {
   const version = objectsAt(definition, 'spec', 'versions').find(({ storage }) => storage === true);
   // Definitions are stored as v1beta1, which has the columns beside the versions if they are the same for all.
   const all = [version, objectAt(definition, 'spec')]
     .map(each => objectsAt(each, 'additionalPrinterColumns'))
     .find(({ length }) => length > 0);
   if (!all) {
-    return ageTable;
+    return ageTable[width];
   }
   const columns = all
-    .filter(({ priority }) => !priority)
+    .filter(({ priority }) => width === 'wide' || !priority)
     .slice(0, maxColumns)
     .map(column => ({
-      name: (textAt(column, 'name') ?? '').toUpperCase(),
+      title: (textAt(column, 'name') ?? '').toUpperCase(),
+      isWide: Boolean(column.priority),
       type: textAt(column, 'type'),
       select: compileJsonPath(textAt(column, 'jsonPath') ?? textAt(column, 'JSONPath') ?? ''),
     }));
   return {
-    columns: columns.map(({ name }) => name),
-    summarize: (object, now) => ({
-      cells: columns.map(({ type, select }) => (select ? formatCell(type, select(object)[0], now) : '<unsupported>')),
+    columns: columns.map(({ title, isWide }) => ({ title, isWide })),
+    summarize: object => ({
+      cells: columns.map(({ type, select }) => (select ? makeCell(type, select(object)[0]) : '<unsupported>')),
     }),
   };
 }
 
 /** A value of a different type than its column is omitted. */
-function formatCell(type: string | undefined, value: JsonValue | undefined, now: number): string {
+function makeCell(type: string | undefined, value: JsonValue | undefined): Cell {
   const isNumber = typeof value === 'number' || typeof value === 'bigint';
   switch (type) {
     case 'string':
@@ -46,7 +48,7 @@ function formatCell(type: string | undefined, value: JsonValue | undefined, now:
     case 'boolean':
       return typeof value === 'boolean' ? String(value) : '';
     default:
-      return typeof value === 'string' ? formatDate(Date.parse(value), now) : '';
+      return typeof value === 'string' ? makeDateCell(Date.parse(value)) : '';
   }
 }
 
@@ -56,9 +58,8 @@ function formatText(value: JsonValue): string {
     : String(value);
 }
 
-/** Milliseconds by which the time of a file can be too early. */
-const timeTolerance = 60_000;
+const invalid = '<invalid>';
 
-function formatDate(time: number, now: number): string {
-  return time <= now + timeTolerance ? formatAge(time, now) : '<invalid>';
+function makeDateCell(time: number): Cell {
+  return Number.isNaN(time) ? invalid : { time, ifFuture: invalid };
 }

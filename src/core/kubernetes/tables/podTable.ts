@@ -12,52 +12,89 @@ import {
   textAt,
   timeAt,
 } from '../json';
+import type { Cell } from './cells';
 import {
   findStatusCondition,
-  formatAge,
-  formatObjectAge,
   isConditionTrue,
+  none,
   type ObjectHealth,
+  type ObjectSummary,
+  objectAge,
   type TableLayout,
+  type TableLayouts,
 } from './tableLayout';
 
 /** Most of a Pod is the specification of its containers. */
 const usedFields = new Set(
-  `metadata labels creationTimestamp deletionTimestamp spec containers initContainers name restartPolicy status phase reason conditions type
+  `metadata creationTimestamp deletionTimestamp spec containers initContainers name restartPolicy status phase reason conditions type
   containerStatuses initContainerStatuses state lastState waiting running terminated exitCode signal finishedAt ready started restartCount`.split(
     /\s+/,
   ),
 );
+const wideFields = new Set([
+  ...usedFields,
+  ...'podIP podIPs ip nodeName nominatedNodeName readinessGates conditionType'.split(' '),
+]);
 
 /** The states that a healthy Pod passes through. */
 const transient =
   /^(?:Pending|ContainerCreating|PodInitializing|SchedulingGated|Terminating|NotReady|Running|Init:\d+\/\d+|)$/;
 
-export const podTable: TableLayout = {
-  columns: ['READY', 'STATUS', 'RESTARTS', 'AGE'],
+const narrow: TableLayout = {
+  columns: ['READY', 'STATUS', 'RESTARTS', 'AGE'].map(title => ({ title, isWide: false })),
+  showsDeletion: true,
   omits: name => !usedFields.has(name),
-  summarize: (pod, now) => {
-    const init = readInitialization(pod);
-    const hasStarted = init.reason === undefined || isConditionTrue(pod, 'Initialized');
-    const containers = hasStarted ? objectsAt(pod, 'status', 'containerStatuses') : [];
-    const running = containers.filter(
-      each => each.ready === true && isJsonObject(objectAt(each, 'state').running),
-    ).length;
-    const reason = containers.map(explainContainer).find(Boolean) ?? init.reason ?? explainPhase(pod);
-    const status =
-      explainDeletion(pod) ?? (reason === 'Completed' && running > 0 ? explainPartlyCompleted(pod) : reason);
-    const [ready, total] = [running + init.readySidecars, listAt(pod, 'spec', 'containers').length + init.allSidecars];
-    const restarts = formatRestarts(hasStarted ? [...init.sidecars, ...containers] : init.reached, now);
-    // A node that is lost leaves its containers ready, but not its Pods.
-    const isServing = ready === total && findStatusCondition(pod, 'Ready')?.status !== 'False';
-    return {
-      cells: [`${ready}/${total}`, status, restarts, formatObjectAge(pod, now)],
-      status: status === 'Running' && ready < total ? `Running ${ready}/${total}` : status,
-      // kubectl shows the reason of the first container, which can be Completed in a Pod that has failed.
-      health: textAt(pod, 'status', 'phase') === 'Failed' ? 'bad' : judgeStatus(status, isServing),
-    };
+  summarize: summarizePod,
+};
+
+const wide: TableLayout = {
+  columns: [
+    ...narrow.columns,
+    ...['IP', 'NODE', 'NOMINATED NODE', 'READINESS GATES'].map(title => ({ title, isWide: true })),
+  ],
+  showsDeletion: true,
+  omits: name => !wideFields.has(name),
+  summarize: pod => {
+    const summary = summarizePod(pod);
+    return { ...summary, cells: [...summary.cells, ...readWideCells(pod)] };
   },
 };
+
+export const podTable: TableLayouts = { narrow, wide };
+
+function readWideCells(pod: JsonValue): readonly string[] {
+  const gates = objectsAt(pod, 'spec', 'readinessGates');
+  const conditions = objectsAt(pod, 'status', 'conditions');
+  const trueTypes = new Set(conditions.filter(({ status }) => status === 'True').map(({ type }) => type));
+  const passed = gates.filter(({ conditionType }) => trueTypes.has(conditionType));
+  return [
+    textAt(pod, 'status', 'podIP') || textAt(pod, 'status', 'podIPs', 0, 'ip') || none,
+    textAt(pod, 'spec', 'nodeName') || none,
+    textAt(pod, 'status', 'nominatedNodeName') || none,
+    gates.length > 0 ? `${passed.length}/${gates.length}` : none,
+  ];
+}
+
+function summarizePod(pod: JsonValue): ObjectSummary {
+  const init = readInitialization(pod);
+  const hasStarted = init.reason === undefined || isConditionTrue(pod, 'Initialized');
+  const containers = hasStarted ? objectsAt(pod, 'status', 'containerStatuses') : [];
+  const running = containers.filter(
+    each => each.ready === true && isJsonObject(objectAt(each, 'state').running),
+  ).length;
+  const reason = containers.map(explainContainer).find(Boolean) ?? init.reason ?? explainPhase(pod);
+  const status = explainDeletion(pod) ?? (reason === 'Completed' && running > 0 ? explainPartlyCompleted(pod) : reason);
+  const [ready, total] = [running + init.readySidecars, listAt(pod, 'spec', 'containers').length + init.allSidecars];
+  const restarts = countRestarts(hasStarted ? [...init.sidecars, ...containers] : init.reached);
+  // A node that is lost leaves its containers ready, but not its Pods.
+  const isServing = ready === total && findStatusCondition(pod, 'Ready')?.status !== 'False';
+  return {
+    cells: [`${ready}/${total}`, status, restarts, objectAge(pod)],
+    status: status === 'Running' && ready < total ? `Running ${ready}/${total}` : status,
+    // kubectl shows the reason of the first container, which can be Completed in a Pod that has failed.
+    health: textAt(pod, 'status', 'phase') === 'Failed' ? 'bad' : judgeStatus(status, isServing),
+  };
+}
 
 function judgeStatus(status: string, isServing: boolean): ObjectHealth {
   if (status === 'Completed' || status === 'Succeeded') {
@@ -121,11 +158,11 @@ function explainDeletion(pod: JsonValue): string | undefined {
   return phase === 'Succeeded' || phase === 'Failed' ? undefined : 'Terminating';
 }
 
-function formatRestarts(containers: readonly JsonObject[], now: number): string {
+function countRestarts(containers: readonly JsonObject[]): Cell {
   const count = containers.reduce((sum, each) => sum + (numberAt(each, 'restartCount') ?? 0), 0);
   const last = containers.reduce(
     (time, each) => Math.max(time, timeAt(each, 'lastState', 'terminated', 'finishedAt') ?? 0),
     0,
   );
-  return count > 0 && last > 0 ? `${count} (${formatAge(last, now)} ago)` : String(count);
+  return count > 0 && last > 0 ? { before: `${count} (`, time: last, after: ' ago)' } : String(count);
 }
