@@ -81,7 +81,7 @@ interface ListedKeys {
 /** Milliseconds between two polls. A poll that takes long waits `pollFactor` times as long, to spare the member and the link. */
 const minPollPause = 2000;
 const maxPollPause = 60_000;
-const pollFactor = 10;
+const pollFactor = 5;
 /** Milliseconds before a read that has failed is repeated. They double, and stay short if the cluster did not get the request. */
 const minRetryPause = 500;
 const maxOutagePause = 4000;
