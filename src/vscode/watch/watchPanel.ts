@@ -12,6 +12,7 @@ import { type Connection, etcdPrefixesOf } from '../shared/connections/connectio
 import { resumeConnection } from '../shared/connections/resumeConnection';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import { saveText } from '../shared/dialogs/saveText';
+import { Batcher } from '../shared/panels/batcher';
 import { Panel } from '../shared/panels/panel';
 import type { Services } from '../shared/services';
 import { watchEvents } from '../shared/settings';
@@ -19,7 +20,6 @@ import { rangeOfRow } from '../shared/targets/selectedRows';
 import { loadDescribeChange } from '../shared/values/messageTypes';
 import { actOnKey, type EventAction } from './actOnKey';
 import { askStart } from './askStart';
-import { Batcher } from './batcher';
 import { EarlierTimes } from './earlierTimes';
 import { noFilter } from './entryRing';
 import { EntryRows, type RowTools } from './entryRows';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Batcher } from '../../../src/vscode/watch/batcher';
+import { Batcher } from '../../../src/vscode/shared/panels/batcher';
 import { eventually } from '../../support/eventually';
 
 const pace = { interval: 5, max: 1, patience: 60_000 };
