@@ -7,7 +7,7 @@ import type { Services } from '../shared/services';
 import { askAndDelete } from '../shared/writes/askAndDelete';
 import { clusterToChange } from '../shared/writes/clusterChanges';
 import { untilUnchanged } from '../shared/writes/keyChanges';
-import { keyToChange } from './givenKey';
+import { keyToChange, requireSameKey } from './givenKey';
 
 /** Deletes the key of a row or of the active editor, after asking for confirmation. */
 export async function deleteKey(services: Services, calledOn: unknown): Promise<void> {
@@ -21,6 +21,7 @@ export async function deleteKey(services: Services, calledOn: unknown): Promise<
     await untilUnchanged(async isAskedAgain => {
       const current = await readKey(cluster.store, key);
       if (current) {
+        requireSameKey(target, current);
         await askAndDelete(services, cluster, current, { isAskedAgain, calledOn });
       } else {
         services.keyChanges.fire({ connectionId, key, calledOn, isByOtherClient: true });

@@ -4,10 +4,13 @@ import { refusedChange } from '../../capabilities/clusterChange';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { plannedDeletion, tooManyText } from '../../capabilities/keys/deletionChanges';
 import { maxUndoBytes } from '../../capabilities/keys/undoableWrite';
+import { latin1FromBytes } from '../../core/base/bytes';
+import type { ChangePlan } from '../../core/writes/changePlan';
 import { planDeletion } from '../../core/writes/planDeletion';
 import { commands } from '../../manifest/commands';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
+import { isKeyTarget } from '../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
 import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
@@ -41,11 +44,21 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     await confirmAndApply(
       services,
       cluster,
-      plan ? await plannedDeletion(cluster, plan) : refusedChange(tooManyText(maxKeys)),
+      plan ? await plannedDeletion(cluster, omitCreatedAgain(plan, rows)) : refusedChange(tooManyText(maxKeys)),
     );
   } catch (error) {
     throw errorAbout(error, only);
   }
+}
+
+/** Returns the plan without the keys that have only the name of a row, because the key of that row was deleted in the meantime. */
+function omitCreatedAgain(plan: ChangePlan, rows: readonly KeysRow[]): ChangePlan {
+  const selected = new Map(rows.filter(isKeyTarget).map(row => [latin1FromBytes(row.key), row.createRevision]));
+  const changes = plan.changes.filter(({ key, before }) => {
+    const createRevision = selected.get(latin1FromBytes(key));
+    return createRevision === undefined || createRevision === before?.createRevision;
+  });
+  return { ...plan, changes };
 }
 
 function isAtEarlierRevision({ connections }: Services, row: KeysRow): boolean {

@@ -32,11 +32,20 @@ export function keyToChange(row: unknown): KeyTarget | undefined {
   return undefined;
 }
 
-/** @throws EtcdscopeError `key.notFound`. */
-export async function existingKey(reader: KeyspaceReader, { key, revision }: KeyTarget): Promise<KeyValue> {
+/** @throws EtcdscopeError `key.notFound`, also as {@link requireSameKey} does. */
+export async function existingKey(reader: KeyspaceReader, target: KeyTarget): Promise<KeyValue> {
+  const { key, revision } = target;
   const found = await readKey(reader, key, revision === undefined ? {} : { revision });
   if (!found) {
     throw new EtcdscopeError('key.notFound', { key: quoted(key) });
   }
+  requireSameKey(target, found);
   return found;
+}
+
+/** @throws EtcdscopeError `key.notFound` if the key of the target was deleted, and a different one has its name. */
+export function requireSameKey({ key, createRevision }: KeyTarget, current: KeyValue): void {
+  if (createRevision !== undefined && createRevision !== current.createRevision) {
+    throw new EtcdscopeError('key.notFound', { key: quoted(key), reason: 'createdAgain' });
+  }
 }

@@ -24,7 +24,7 @@ import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/
 import { isAllSaved } from '../shared/writes/unsavedKey';
 import { duplicateDirectory } from './duplicateDirectory';
 import { followKeys } from './followEditors';
-import { keyToChange } from './givenKey';
+import { existingKey, keyToChange } from './givenKey';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 
 /**
@@ -67,6 +67,9 @@ async function move(
     }
     // No further question may follow, and the name was entered for the cluster that the connection had before.
     await requireSameCluster(services.connections, cluster);
+    if (!isPrefix && target.createRevision !== undefined) {
+      await existingKey(cluster.store, target);
+    }
     const request = { from, to, isPrefix, isCopy };
     const problem = given && (await findProblem(services, connectionId, request));
     if (problem?.severity === vscode.InputBoxValidationSeverity.Error) {

@@ -39,13 +39,17 @@ export function storeTexts(): ErrorTexts<
     },
     'key.notFound': {
       summary: l10n.t('key not found'),
-      sentence: ({ cluster, key, fact }) =>
-        fact('reason') === 'name'
+      sentence: ({ cluster, key, fact }) => {
+        if (fact('reason') === 'createdAgain') {
+          return l10n.t('Nothing was done: {0} was deleted and created again since you selected it.', key);
+        }
+        return fact('reason') === 'name'
           ? sentences(
               withSuggestion(l10n.t("'{0}' does not exist.", fact('key') ?? ''), fact('meant')),
               l10n.t('If it was deleted, run Show Deleted.'),
             )
-          : l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster }),
+          : l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster });
+      },
     },
     'key.newHazard': {
       summary: l10n.t('no longer safe'),

@@ -25,11 +25,12 @@ export async function setTimeToLive(services: Services, row: unknown): Promise<v
   }
 }
 
-async function askAndWrite(services: Services, { connectionId, key }: KeyTarget): Promise<void> {
+async function askAndWrite(services: Services, target: KeyTarget): Promise<void> {
+  const { connectionId, key } = target;
   // Fails before the user types anything.
   const cluster = await clusterToChange(services, connectionId, [{ key }]);
   const { store } = cluster;
-  const current = await existingKey(store, { connectionId, key });
+  const current = await existingKey(store, target);
   const lease = current.lease === 0n ? undefined : await store.leases.read(current.lease);
   const typed = await showInputBox({
     title: l10n.t('Time to Live: {0}', quoted(key)),

@@ -14,6 +14,10 @@ export interface KeyTarget extends ConnectionTarget {
   readonly key: Uint8Array;
   /** The revision at which to show the key; absent for the current one. */
   readonly revision?: bigint | undefined;
+  /** If present, a key that was deleted and created again under this name is not the target. */
+  readonly createRevision?: bigint | undefined;
+  /** The name that its row shows. */
+  readonly name?: string | undefined;
 }
 
 /** All keys that begin with the prefix. An empty prefix selects the whole keyspace. */
