@@ -10,9 +10,12 @@ export interface Viewport {
   readonly from: number;
   readonly limit: number;
   readonly isFollowing: boolean;
+  /** The same rows without those that are drawn above and below the screen. */
+  readonly top: number;
+  readonly visibleRows: number;
 }
 
-/** Part of a list, which may grow at its end and be truncated at its beginning. Each row keeps its number. */
+/** Part of a list, which may grow and shrink at both ends. Each row keeps its number. */
 export interface GridRows<Row> {
   /** Changes when all rows are replaced. */
   readonly generation: number;
@@ -20,6 +23,8 @@ export interface GridRows<Row> {
   readonly end: number;
   readonly from: number;
   readonly rows: readonly Row[];
+  /** The number of a row to scroll to. */
+  readonly top?: number | undefined;
 }
 
 export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id> {
@@ -79,6 +84,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
         attributes: {
           'aria-label': options.label,
           'aria-colcount': options.columns.length + Math.min(1, options.actions.length),
+          'aria-multiselectable': options.isSelected && true,
           tabindex: 0,
         },
         on: {
@@ -144,12 +150,19 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     const before = this.known;
     this.known = rows;
     this.showFilledColumns();
+    const { scrollTop } = this.scroller;
+    // The list must have its new height before it can scroll there.
+    this.sizeBody();
     if (rows.generation !== before.generation) {
       this.deselect();
       this.pool.forget();
-    } else if (!this.follows && rows.first > before.first) {
-      // Otherwise, rows that were removed at the beginning would shift the others.
-      this.scroller.scrollTop -= (rows.first - before.first) * this.rowHeight;
+      this.asked = '';
+    } else if (!this.follows && rows.first !== before.first) {
+      // Otherwise, rows that were added or removed at the beginning would shift the others.
+      this.scroller.scrollTop = scrollTop - (rows.first - before.first) * this.rowHeight;
+    }
+    if (rows.top !== undefined) {
+      this.scroller.scrollTop = (rows.top - rows.first) * this.rowHeight;
     }
     this.place();
     if (this.wantedFrom !== undefined && rows.end > rows.first) {
@@ -166,6 +179,12 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     this.revealActive();
     this.draw();
     this.ask();
+  }
+
+  /** Marks the active row without scrolling, for a list whose owner decides which one that is. */
+  showActive(number: number | undefined): void {
+    this.active = number === undefined ? undefined : { number, id: undefined };
+    this.draw();
   }
 
   deselect(): void {
@@ -201,7 +220,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   }
 
   /** Sets the width of each column, and hides columns that are empty or do not fit in the window. */
-  private placeColumns(): void {
+  placeColumns(): void {
     const { style } = this.scroller;
     const widths = this.options.columns.map(({ id, width, isFilled }) => {
       const shown = isFilled && !this.filledColumns.has(id) ? undefined : width(window.innerWidth);
@@ -231,18 +250,19 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     );
   }
 
-  private heading({ id, label }: Column<Row, Id>, index: number): HTMLElement {
+  private heading({ id, label, isSortable = true }: Column<Row, Id>, index: number): HTMLElement {
     const { onSort } = this.options;
     const attributes = { 'aria-colindex': index + 1, 'data-column': id };
-    const content = onSort
-      ? element(
-          'button',
-          { class: 'table-sort', title: label, on: { click: () => onSort(id) } },
-          element('span', { text: label }),
-          // The style sheet adds the arrow.
-          element('span', { class: 'table-arrow', attributes: { 'aria-hidden': true } }),
-        )
-      : label;
+    const content =
+      onSort && isSortable
+        ? element(
+            'button',
+            { class: 'table-sort', title: label, on: { click: () => onSort(id) } },
+            element('span', { text: label }),
+            // The style sheet adds the arrow.
+            element('span', { class: 'table-arrow', attributes: { 'aria-hidden': true } }),
+          )
+        : label;
     const heading = element('div', { class: 'table-cell', role: 'columnheader', attributes }, content);
     heading.style.setProperty('--display', `var(${displayOf(id)})`);
     return heading;
@@ -260,9 +280,10 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
 
   private get viewport(): Viewport {
     const { first, end } = this.known;
-    const limit = this.visibleRows + 2 * margin;
-    const top = first + Math.floor(this.scroller.scrollTop / this.rowHeight) - margin;
-    return { from: Math.max(first, Math.min(top, end)), limit, isFollowing: this.follows };
+    const { visibleRows } = this;
+    const top = first + Math.floor(this.scroller.scrollTop / this.rowHeight);
+    const from = Math.max(first, Math.min(top - margin, end));
+    return { from, limit: visibleRows + 2 * margin, isFollowing: this.follows, top, visibleRows };
   }
 
   private get isEmpty(): boolean {
@@ -273,7 +294,7 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   /** Scrolls to the end if the list follows it, draws, and requests missing rows. */
   private place(): void {
     const { first, end } = this.known;
-    this.body.style.height = `${(end - first) * this.rowHeight}px`;
+    this.sizeBody();
     this.empty.hidden = !this.isEmpty;
     setAttributes(this.scroller, { 'aria-rowcount': end - first + 1 });
     if (this.follows) {
@@ -283,10 +304,14 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     this.ask();
   }
 
+  private sizeBody(): void {
+    this.body.style.height = `${(this.known.end - this.known.first) * this.rowHeight}px`;
+  }
+
   private ask(): void {
     const { viewport } = this;
     // While the list follows, the extension knows which rows are on screen.
-    const text = viewport.isFollowing ? `end ${viewport.limit}` : `${viewport.from} ${viewport.limit}`;
+    const text = viewport.isFollowing ? `end ${viewport.limit}` : `${viewport.from} ${viewport.top} ${viewport.limit}`;
     if (text !== this.asked) {
       this.asked = text;
       this.options.onView(viewport);

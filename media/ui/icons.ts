@@ -31,6 +31,7 @@ import question from '@vscode/codicons/src/icons/question.svg';
 import refresh from '@vscode/codicons/src/icons/refresh.svg';
 import search from '@vscode/codicons/src/icons/search.svg';
 import starFull from '@vscode/codicons/src/icons/star-full.svg';
+import unlock from '@vscode/codicons/src/icons/unlock.svg';
 import warning from '@vscode/codicons/src/icons/warning.svg';
 
 /** By what they mean here. Those of levels and roles differ in shape, not only in color. */
@@ -68,4 +69,5 @@ export const icons = {
   compare: diff,
   pin,
   history,
+  plaintext: unlock,
 } as const;

@@ -19,6 +19,8 @@ export interface Column<Row, Id extends string = string> {
    * always visible.
    */
   readonly isFilled?: (row: Row) => boolean;
+  /** False if its heading is no button, although the others are. */
+  readonly isSortable?: boolean;
 }
 
 /** Returns the CSS property that shows or hides the cells of a column, set once for the whole list. */
@@ -42,6 +44,10 @@ export interface RowOptions<Row, Id extends string> {
   readonly appearanceOf?: (row: Row) => string;
   /** The context of a row's context menu; undefined if it has none. */
   readonly menuOf?: (row: Row) => string | undefined;
+  /** For a list whose owner keeps a selection of several rows. By default, the active row is the selected one. */
+  readonly isSelected?: (row: Row) => boolean;
+  /** Called when the pointer presses a row, instead of making that row the active one. */
+  readonly onPress?: (row: Row, event: MouseEvent) => void;
   /** Called for the Enter key and for a double click. */
   readonly onOpen: (row: Row) => void;
 }
@@ -99,7 +105,8 @@ export class RowPool<Row, Id extends string> {
     const drawn = this.drawn.get(number) ?? this.take(number);
     this.fill(drawn, row ?? drawn.row);
     const look = drawn.row === undefined ? 'is-loading' : (this.options.appearanceOf?.(drawn.row) ?? '');
-    const placed = `${look} ${number % 2} ${top} ${index} ${isActive}`;
+    const isSelected = (drawn.row !== undefined && this.options.isSelected?.(drawn.row)) ?? isActive;
+    const placed = `${look} ${number % 2} ${top} ${index} ${isActive} ${isSelected}`;
     if (placed !== drawn.placed) {
       drawn.placed = placed;
       const { element: made } = drawn;
@@ -107,7 +114,7 @@ export class RowPool<Row, Id extends string> {
       made.className = `table-row ${look}${number % 2 === 1 ? ' odd' : ''}${isActive ? ' active' : ''}`;
       setAttributes(made, {
         'aria-rowindex': index,
-        'aria-selected': isActive,
+        'aria-selected': isSelected,
         'aria-busy': drawn.row === undefined ? true : undefined,
       });
     }
@@ -143,6 +150,14 @@ export class RowPool<Row, Id extends string> {
     setAttributes(drawn.element, { [menuAttribute]: this.options.menuOf?.(row) });
   }
 
+  private press({ number, row }: DrawnRow<Row>, event: MouseEvent): void {
+    if (!this.options.onPress) {
+      this.onPress(number);
+    } else if (row !== undefined) {
+      this.options.onPress(row, event);
+    }
+  }
+
   private create(): DrawnRow<Row> {
     const { columns, actions, onOpen } = this.options;
     const cells = columns.map(({ id, hint }, index) => {
@@ -176,7 +191,11 @@ export class RowPool<Row, Id extends string> {
     if (buttons.length > 0) {
       drawn.element.append(element('div', { class: 'table-cell table-actions', role: 'gridcell' }, ...buttons));
     }
-    drawn.element.addEventListener('mousedown', () => this.onPress(drawn.number));
+    drawn.element.addEventListener('mousedown', event => this.press(drawn, event));
+    if (this.options.onPress) {
+      // On Windows, the menu opens when the button is released. A different row can be under the pointer by then.
+      drawn.element.addEventListener('contextmenu', event => this.press(drawn, event));
+    }
     drawn.element.addEventListener('dblclick', () => drawn.row !== undefined && onOpen(drawn.row));
     this.body.append(drawn.element);
     return drawn;
