@@ -1,0 +1,32 @@
+import type { LiveRow } from '../../../core/etcd/live/liveRows';
+import type { JsonObject } from '../../../core/kubernetes/json';
+import type { Cell } from '../../../core/kubernetes/tables/cells';
+import type { ProblemState } from '../../../protocol/table';
+
+/** What the table keeps of a key. */
+export interface RowCells {
+  /** What Copy Name copies. */
+  readonly name: string;
+  /** One for each column. */
+  readonly cells: readonly Cell[];
+  readonly problem?: ProblemState | undefined;
+  /** The words for the conditions of its menu that depend on the key. */
+  readonly tokens: string;
+  /** Absent if the key is no object, or is unreadable. */
+  readonly labels?: JsonObject | undefined;
+  /** Present if the key is no object, and has a lease. */
+  readonly lease?: bigint | undefined;
+  /** The name of the lock that the key holds or waits for, as `findLockName` returns it. */
+  readonly lock?: string | undefined;
+}
+
+export type TableRow = LiveRow<RowCells>;
+
+export interface ContentColumn {
+  readonly name: string;
+  readonly isWide?: boolean;
+  /** True if it is shown only after a row has had something in it. */
+  readonly isOptional?: boolean;
+  /** True if its cells are known only for the rows on screen, so that it cannot be sorted. */
+  readonly isReadOnScreen?: boolean;
+}

@@ -1,0 +1,63 @@
+import { matchesSelector, parseLabelSelector } from '../../../core/kubernetes/references/selectors';
+import { problemStates } from '../../../protocol/table';
+import type { RowCells } from './rowCells';
+
+export type RowFilter = (row: RowCells) => boolean;
+
+/** A selector with a set, such as `tier in (web, db)`, has spaces, but is one term. */
+const termPattern = /\S+\s+(?:in|notin)\s*\([^()]*\)\S*|\S+/g;
+const selectorOption = /(?:^|\s)-l\s/;
+
+/**
+ * Reads the filter of a table. A row must match all of its terms:
+ * - `web`: a cell contains the text, in any case. Ages do not count, because a row would then match only for a moment.
+ * - `is:unhealthy`: the row has this state.
+ * - `!web`, `!is:unhealthy`: the opposite.
+ * - `app=web`, `tier in (a,b)`: a label selector. So is everything after `-l`, such as `-l !canary`.
+ *
+ * @param hasLabels False for keys that are no objects. Then every selector is a text.
+ * @returns undefined if what follows `-l` is not a valid selector.
+ */
+export function parseRowFilter(text: string, hasLabels: boolean): RowFilter | undefined {
+  const [terms = '', selector = ''] = hasLabels ? text.split(selectorOption) : [text];
+  const filters = (terms.match(termPattern) ?? []).map(term => parseTerm(term, hasLabels));
+  if (selector.trim() !== '') {
+    const byLabels = parseSelector(selector);
+    if (!byLabels) {
+      return undefined;
+    }
+    filters.push(byLabels);
+  }
+  return row => filters.every(matches => matches(row));
+}
+
+function parseTerm(term: string, hasLabels: boolean): RowFilter {
+  const byLabels = hasLabels && /[=(]/.test(term) ? parseSelector(term) : undefined;
+  if (byLabels) {
+    return byLabels;
+  }
+  // The user is about to type the rest.
+  if (term === '!' || (hasLabels && term === '-l')) {
+    return () => true;
+  }
+  if (term.startsWith('!')) {
+    const matches = parseWord(term.slice(1));
+    return row => !matches(row);
+  }
+  return parseWord(term);
+}
+
+/** An object with unknown labels matches no selector, because the user may delete all that match. */
+function parseSelector(text: string): RowFilter | undefined {
+  const selector = parseLabelSelector(text);
+  return selector && (({ labels }) => labels !== undefined && matchesSelector(selector, labels));
+}
+
+function parseWord(typed: string): RowFilter {
+  const word = typed.toLowerCase();
+  const state = problemStates.find(each => word === `is:${each}`);
+  if (state) {
+    return ({ problem }) => problem === state;
+  }
+  return ({ cells }) => cells.some(cell => typeof cell === 'string' && cell.toLowerCase().includes(word));
+}
