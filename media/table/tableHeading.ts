@@ -1,0 +1,117 @@
+import { maxFilterLength, type ProblemState, problemStates, type TableHeadingView } from '../../src/protocol/table';
+import { textField } from '../ui/controls';
+import { element, icon, setAttributes, setText } from '../ui/element';
+import { icons } from '../ui/icons';
+import { l10n } from '../ui/l10n';
+
+export interface TableHeadingOptions {
+  filter(text: string): void;
+  run(command: 'chooseKind' | 'chooseNamespace' | 'retry'): void;
+  /** Called when the keyboard leaves the filter for the rows. */
+  leaveFilter(): void;
+}
+
+export interface TableHeading {
+  readonly element: HTMLElement;
+  show(view: TableHeadingView, selectedCount: number): void;
+  /** Shows a filter that the extension already has. */
+  showFilter(text: string): void;
+  focusFilter(): void;
+}
+
+/** The line above the rows, and a second one while they are old or incomplete. */
+export function createTableHeading(options: TableHeadingOptions): TableHeading {
+  let sentFilter = '';
+  const sendFilter = () => {
+    if (field.value !== sentFilter) {
+      sentFilter = field.value;
+      options.filter(sentFilter);
+    }
+  };
+  const field = textField({ label: l10n.t('Filter'), value: '', onInput: sendFilter });
+  setAttributes(field, {
+    maxlength: maxFilterLength,
+    title: l10n.t('Filter by text, !text, or labels such as app=web (/)'),
+  });
+  // The rows must match the filter before the user can select them.
+  field.addEventListener('focusout', sendFilter);
+  field.addEventListener('keydown', event => {
+    if (event.isComposing || !['Enter', 'ArrowDown', 'Escape'].includes(event.key)) {
+      return;
+    }
+    event.preventDefault();
+    if (event.key === 'Escape') {
+      field.value = '';
+    }
+    sendFilter();
+    options.leaveFilter();
+  });
+  const toggleProblem = (state: ProblemState) => {
+    field.value = field.value === `is:${state}` ? '' : `is:${state}`;
+    sendFilter();
+  };
+
+  const connection = element('span', { class: 'connection muted ellipsis' });
+  const kind = createSwitch(l10n.t('Switch the kind or the prefix (:)'), () => options.run('chooseKind'));
+  const namespace = createSwitch(l10n.t('Switch the namespace'), () => options.run('chooseNamespace'));
+  const count = element('span');
+  const problems = problemStates.map(state => ({
+    state,
+    button: element('button', {
+      class: `problem-count is-${state}`,
+      title: l10n.t('Show only these rows'),
+      hidden: true,
+      on: { click: () => toggleProblem(state) },
+    }),
+  }));
+  const selected = element('span', { class: 'muted' });
+  const noticeText = element('span');
+  const retry = element('button', { class: 'retry', on: { click: () => options.run('retry') } });
+  const notice = element('p', { class: 'notice', hidden: true }, icon(icons.information), noticeText, retry);
+  const line = element(
+    'div',
+    { class: 'heading' },
+    element('h1', {}, connection, kind.button, namespace.button),
+    field,
+    element('p', { class: 'counts number' }, selected, count, ...problems.map(({ button }) => button)),
+  );
+
+  return {
+    element: element('header', {}, line, notice),
+    show(view, selectedCount) {
+      setText(connection, view.connection);
+      kind.show(view.kind);
+      namespace.show(view.namespace);
+      setText(count, view.count);
+      for (const { state, button } of problems) {
+        showText(button, view.problems.find(each => each.state === state)?.text);
+      }
+      showText(selected, selectedCount > 1 ? l10n.t('{0} selected', selectedCount) : undefined);
+      notice.hidden = view.notice === '';
+      setText(noticeText, view.notice);
+      showText(retry, view.retryLabel);
+    },
+    showFilter(text) {
+      sentFilter = text;
+      field.value = text;
+    },
+    focusFilter: () => field.focus(),
+  };
+}
+
+function createSwitch(title: string, onClick: () => void) {
+  const label = element('span', { class: 'ellipsis' });
+  const options = { class: 'switch', title, hidden: true, attributes: { 'aria-haspopup': 'listbox' } };
+  const button = element('button', { ...options, on: { click: onClick } }, label, icon(icons.unfold));
+  const show = (text: string | undefined) => {
+    button.hidden = text === undefined;
+    setText(label, text ?? '');
+  };
+  return { button, show };
+}
+
+/** Hides the element if there is no text. */
+function showText(node: HTMLElement, text: string | undefined): void {
+  node.hidden = text === undefined;
+  setText(node, text ?? '');
+}
