@@ -1,8 +1,9 @@
 /** The capabilities of this subject. */
 
 export { decodeOutput } from './decodeOutput';
+export { freshnessText } from './freshnessText';
 export { getCapability } from './getCapability';
 export { listCapability } from './listCapability';
 export { type ObjectCells, type ObjectRows, openObjectRows } from './objectRows';
-export type { ObjectRow, ObjectTable } from './objectTables';
-export { objectStates, type TableButton } from './objectTablesView';
+export { findAgeTime, type ObjectRow, type ObjectTable } from './objectTables';
+export { describeAges, objectStates, type TableButton } from './objectTablesView';

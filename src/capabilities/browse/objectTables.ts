@@ -62,7 +62,7 @@ export async function readObjectTables(
 ): Promise<ObjectTables> {
   const reader = await readerAt(source.reader, request.at, context);
   const isPresent = currentStore(source) !== undefined && request.at === undefined;
-  const time = isPresent ? undefined : await findTime(source, reader, context);
+  const time = isPresent ? undefined : await findAgeTime(source, reader, context);
   const reading = new TableReading(reader, request, time ?? Date.now(), context);
   const tables: ObjectTable[] = [];
   for (const directory of request.directories) {
@@ -87,7 +87,12 @@ function partialTableText(): string {
   return l10n.t('There are more objects. Name a namespace or labels, or list the keys.');
 }
 
-async function findTime(source: Source, reader: KeyspaceReader, { signal }: RunContext): Promise<number | undefined> {
+/** Returns from when the ages in a file or at an earlier revision count, if that is known. @throws any error of the reader. */
+export async function findAgeTime(
+  source: Source,
+  reader: KeyspaceReader,
+  { signal }: RunContext,
+): Promise<number | undefined> {
   const span = await timeOfRevision(source.reader, await currentRevision(reader, { signal }), { signal });
   const path = source.configuration.file?.path;
   return span?.from ?? (path === undefined ? undefined : (await stat(path).catch(() => undefined))?.mtimeMs);

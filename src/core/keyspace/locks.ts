@@ -67,7 +67,7 @@ export async function findLocks(
   let bytes = 0;
   for await (const { keyValues, walked, total } of walkValues(reader, [prefix], { ...options, keysOnly: true })) {
     for (const keyValue of await addLeases(reader, keyValues.filter(hasLockName), options)) {
-      const name = lockOf(keyValue);
+      const name = findLockName(keyValue);
       if (name !== undefined) {
         bytes += keyValue.key.length + bytesOfObject;
         getOrCreate(locks, name, () => []).push(keyValue);
@@ -84,10 +84,7 @@ export async function findLocks(
   }
   // A client waits for every older key below the name of its lock, so the holder of `/a/b` also blocks `/a`.
   for (const [name, [holder]] of locks) {
-    const outerNames = [...name.slice(0, maxNameLength).matchAll(/\/(?!$)/g)].map(({ index }) =>
-      name.slice(0, index + 1),
-    );
-    for (const outer of outerNames.map(each => locks.get(each))) {
+    for (const outer of outerLockNames(name).map(each => locks.get(each))) {
       if (holder && outer?.[0] && byAge(holder, outer[0]) < 0) {
         outer.unshift(holder);
       }
@@ -95,6 +92,11 @@ export async function findLocks(
   }
   const found = Array.from(locks, ([name, keys]) => ({ name: Buffer.from(name.replace(/\/$/, ''), 'latin1'), keys }));
   return { locks: found, isPartial: bytes > maxBytes };
+}
+
+/** Returns the names of the locks that the holder of a lock also blocks. */
+export function outerLockNames(name: string): readonly string[] {
+  return [...name.slice(0, maxNameLength).matchAll(/\/(?!$)/g)].map(({ index }) => name.slice(0, index + 1));
 }
 
 /** The maximum number of locks whose queues are read for a deletion. */
@@ -107,12 +109,12 @@ const maxAffected = 20;
  */
 export async function locksHeldBy(reader: KeyspaceReader, deleted: readonly KeyValue[]): Promise<readonly Lock[]> {
   const keys = await addLeases(reader, deleted.filter(hasLockName));
-  const names = [...new Set(keys.flatMap(keyValue => lockOf(keyValue) ?? []))].slice(0, maxAffected);
+  const names = [...new Set(keys.flatMap(keyValue => findLockName(keyValue) ?? []))].slice(0, maxAffected);
   const isDeleted = (holder: KeyValue | undefined) => keys.some(({ key }) => holder && equalBytes(key, holder.key));
   const found: Lock[] = [];
   for (const name of names) {
     const { locks } = await findLocks(reader, { prefix: Buffer.from(name, 'latin1') });
-    found.push(...locks.filter(({ keys: [holder] }) => holder && lockOf(holder) === name && isDeleted(holder)));
+    found.push(...locks.filter(({ keys: [holder] }) => holder && findLockName(holder) === name && isDeleted(holder)));
   }
   return found;
 }
@@ -130,8 +132,11 @@ function hasLockName({ key }: KeyValue): boolean {
   return leaseEnding.test(latin1FromBytes(key.subarray(-maxEndingLength))) || isSingle(key);
 }
 
-/** Returns the name of the lock of a key. That of a queue ends with its slash, so that it differs from a single key of the same name. */
-function lockOf(keyValue: KeyValue): string | undefined {
+/**
+ * Returns the name of the lock of a key, in Latin-1; undefined if it is no key of a lock. That of a queue ends with its slash, so that it
+ * differs from a single key of the same name.
+ */
+export function findLockName(keyValue: KeyValue): string | undefined {
   if (keyValue.lease === 0n) {
     return undefined;
   }

@@ -18,6 +18,11 @@ const shortNames = new Map(
     .map(row => row.split('=') as [string, string]),
 );
 
+/** Returns the short names of a built-in resource: `svc` for `services`. */
+export function listShortNames(resource: string): readonly string[] {
+  return [...shortNames.keys()].filter(name => shortNames.get(name) === resource);
+}
+
 export const builtInResources: ReadonlySet<string> = new Set([
   ...[...knownResources].map(([directory, { resource = directory }]) => resource),
   ...shortNames.values(),
