@@ -45,10 +45,7 @@ export function drawList(list: ReportList<Button>, options: ListOptions): LongLi
   const open = (row: ListRow) => options.act(list.openAction.id, row.id);
   const table = new Table<ListRow, string>({
     label: options.title,
-    columns: [
-      stateColumn(list),
-      ...list.columns.map(column => (column.isLink ? linkColumn(column, open) : textColumn(column))),
-    ],
+    columns: [stateColumn(list), ...list.columns.map(textColumn)],
     load: (from, limit, signal) => options.load({ ...layout, from, limit }, signal),
     onOpen: open,
     actions: list.rowActions.map(({ id, label, icon }) => ({
@@ -108,16 +105,5 @@ function textColumn({ id, label, minWidth, weight, from = 0, beside }: ListColum
         element('span', { class: 'beside', text: `${row[beside]}` }),
       ),
     hint: row => `${row[id]}  ${row[beside]}`,
-  };
-}
-
-/** The keyboard opens the whole row, so the link takes no focus. */
-function linkColumn(column: ListColumn, open: (row: ListRow) => void): Column<ListRow, string> {
-  return {
-    ...textColumn(column),
-    fill: (cell, row) =>
-      cell.replaceChildren(
-        element('span', { class: 'item-link', text: `${row[column.id]}`, on: { click: () => open(row) } }),
-      ),
   };
 }

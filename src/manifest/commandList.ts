@@ -298,7 +298,7 @@ export const commandList = {
   openAsTable: {
     title: 'Open as Table',
     icon: 'table',
-    palette: false,
+    palette: [hasConnections],
     menus: [keyspace.row('inline@0', is('table')), keyspace.row('1_open@0', is('table'), one)],
   },
   openAsFolder: {

@@ -2,7 +2,7 @@ import { toolDefinitions } from '../agents/toolList';
 import { commandList } from './commandList';
 import type { CommandName } from './commands';
 import { panels, twinSuffix } from './ids';
-import { type CommandEntry, keyspace, type MenuPlace, submenus } from './menuPlaces';
+import { type CommandEntry, findPlaceInTable, keyspace, type MenuPlace, submenus } from './menuPlaces';
 import { inPalette, userWords } from './paletteList';
 
 export interface MenuItem {
@@ -50,7 +50,11 @@ function menuItems(): Readonly<Record<string, readonly MenuItem[]>> {
       ([name, { group }]) => [{ submenu: `etcdscope.${name}` }, keyspace.row(group)] as const,
     ),
   ];
-  for (const [item, { menu, group, conditions }] of places) {
+  const inTable = places.flatMap(([item, ofTree]) => {
+    const place = findPlaceInTable(ofTree);
+    return place ? [[item, place] as const] : [];
+  });
+  for (const [item, { menu, group, conditions }] of [...places, ...inTable]) {
     menus[menu] ??= [];
     menus[menu].push({ ...item, ...(conditions.length > 0 && { when: conditions.join(' && ') }), group });
   }

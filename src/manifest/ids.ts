@@ -40,6 +40,7 @@ export const panels = {
   /** All pages of src/vscode/shared/panels/pageList.ts: a tab can show any of them, and cannot change its type. */
   pages: 'etcdscope.pages',
   secretData: 'etcdscope.secretData',
+  table: 'etcdscope.table',
   watch: 'etcdscope.watch',
 } as const;
 

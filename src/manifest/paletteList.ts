@@ -10,6 +10,7 @@ export const inPalette: readonly CommandName[] = [
   'showLog',
   'allTasks',
   'searchKeys',
+  'openAsTable',
   'planRestore',
   'rebuildSnapshot',
   'openSnapshot',

@@ -160,8 +160,6 @@ export interface ListColumn {
   readonly from?: number;
   /** A second field that it shows in a page narrower than 720 pixels. */
   readonly beside?: string;
-  /** True if a click on its text opens the row. */
-  readonly isLink?: boolean;
 }
 
 export interface ListQuery {

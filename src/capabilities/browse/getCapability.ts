@@ -28,7 +28,7 @@ import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { chooseEditMode } from '../values/documentFormat';
 import { streamNames } from './listCapability';
 import { type ObjectTables, readObjectTables, type TableRequest } from './objectTables';
-import { describeAges, formatObjectTables, objectTablesView, type TableButton } from './objectTablesView';
+import { describeAges, formatObjectTables, objectTablesView } from './objectTablesView';
 
 const maxSelectorLength = 2000;
 
@@ -43,10 +43,7 @@ const input = inputOf({
   at: atField(),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
 });
-type Input = ShapeType<typeof input> & {
-  /** True if `key` is a directory of the tree, whatever its name. */
-  readonly isDirectory?: boolean;
-};
+type Input = ShapeType<typeof input>;
 
 export interface ReadValue {
   readonly source: SourceFacts;
@@ -127,7 +124,7 @@ function lineEndText(content: DecodedValue): string {
   return isLineWithEnd(content) ? l10n.t('The stored value ends with a line break.') : '';
 }
 
-export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTables, TableButton> = {
+export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTables> = {
   title: l10n.t('Open Key'),
   description: l10n.t(
     'Prints the value of a key, an object, or a table of types such as pods,svc, as kubectl shows them.',
@@ -140,14 +137,14 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
   ignoredGaps: ['startsLate'],
   input,
   run: (source, input, context) => {
-    const named = input.isDirectory ? ({ kind: 'directory', key: prefixFromInput(input.key) } as const) : context.named;
+    const { named } = context;
     if (named?.kind !== 'directory') {
       return run(source, input, context);
     }
-    context.completeness?.isAbout((context.named?.directories ?? [named.key]).map(prefixRange));
+    context.completeness?.isAbout((named.directories ?? [named.key]).map(prefixRange));
     return readObjectTables(source, tableRequest(input, named), context);
   },
-  report: (result, medium) => ('tables' in result ? objectTablesView(result, medium) : valueView(result)),
+  report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
   streams: {

@@ -5,5 +5,5 @@ export { freshnessText } from './freshnessText';
 export { getCapability } from './getCapability';
 export { listCapability } from './listCapability';
 export { type ObjectCells, type ObjectRows, openObjectRows } from './objectRows';
-export { findAgeTime, type ObjectRow, type ObjectTable } from './objectTables';
-export { describeAges, objectStates, type TableButton } from './objectTablesView';
+export { findAgeTime } from './objectTables';
+export { describeAges } from './objectTablesView';

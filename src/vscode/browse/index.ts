@@ -3,4 +3,4 @@
 export { followClusters } from './autoRefresh/followClusters';
 export { NamespaceLayout } from './byNamespace/namespaceLayout';
 export { copyKeys, copyNames, deleteFocusedRow, followDeletion, renameFocusedRow, rowsInFocus } from './rowCommands';
-export { tablePage } from './tablePage';
+export { TableTabs } from './table/tableTabs';

@@ -49,7 +49,7 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
   item.contextValue = tokens('prefix', traits, {
     kubernetes: registryOfKey(node.prefix, etcdPrefixes) !== undefined,
-    table: Boolean(described?.resource) && described?.what !== 'other',
+    table: !registryOfKey(node.prefix, etcdPrefixes) || (Boolean(described?.resource) && described?.what !== 'other'),
   });
   item.resourceUri = directoryUri(node);
   item.accessibilityInformation = { label: [label, l10n.t('directory'), ...sentences].join(', ') };

@@ -6,7 +6,7 @@ import { type CommandId, commands } from '../../manifest/commands';
 import { keyScheme, settings } from '../../manifest/ids';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
-import { registerReport } from '../shared/panels/registerTabs';
+import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import {
   delimiterOf,
@@ -46,7 +46,9 @@ export function register(services: Services): Disposable {
     disposables.add(registerCommand(services, id, handler));
 
   disposables.addAll(
-    registerReport(services, 'openAsTable', 'get', async () => (await load()).tablePage(services)),
+    registerTabs(services, 'table', async () => new (await load()).TableTabs(services), {
+      openAsTable: (tabs, row) => tabs.open(row),
+    }),
     keyChanges.event(change => {
       const { calledOn } = change;
       void (isTreeNode(calledOn)

@@ -9,7 +9,7 @@ import { numberText } from '../../report/messageText';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { focusedRows } from '../shared/targets/focusedRow';
-import { findKeyOrPrefix } from '../shared/targets/keyTarget';
+import { findKeyOrPrefix, isKeyTarget } from '../shared/targets/keyTarget';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceView } from './keyspaceView';
@@ -123,13 +123,20 @@ export async function copyKeys(rows: readonly unknown[]): Promise<void> {
 
 /** Copies the names that rows show to the clipboard, one a line. */
 export async function copyNames(rows: readonly unknown[]): Promise<void> {
-  const names = rows.filter(isTreeNode).flatMap(row => (row.kind === 'key' || row.kind === 'prefix' ? [row.name] : []));
+  const names = rows.flatMap(row => findName(row) ?? []);
   if (names.length === 0) {
     askForRow();
     return;
   }
   await vscode.env.clipboard.writeText(names.join('\n'));
   setStatusBarMessage(l10n.t('Name copied'), 2000);
+}
+
+function findName(row: unknown): string | undefined {
+  if (isKeyTarget(row)) {
+    return row.name;
+  }
+  return isTreeNode(row) && row.kind === 'prefix' ? row.name : undefined;
 }
 
 function askForRow(): void {

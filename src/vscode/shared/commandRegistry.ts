@@ -20,8 +20,8 @@ export function registerCommand(
 ): Disposable {
   const run = async (...args: readonly unknown[]): Promise<unknown> => {
     try {
-      const own = [...callers].find(caller => caller.id === id && caller.isCaller(args[0]));
-      return await (own?.handler ?? handler)(...args);
+      const own = [...callers].find(caller => (caller.id ?? id) === id && caller.isCaller(args[0]));
+      return await (own ? own.handler(args[0], id) : handler(...args));
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         services.log.error(id, error);
@@ -32,9 +32,7 @@ export function registerCommand(
   };
   return vscode.commands.registerCommand(id, async (...args: readonly unknown[]) => {
     if (hasLostRow(id, args)) {
-      void showWarningMessage(
-        l10n.t('Nothing was done, because the row was being updated or no longer exists. Try again.'),
-      );
+      showLostRow();
       return undefined;
     }
     const [, selected] = args;
@@ -46,6 +44,12 @@ export function registerCommand(
     }
     return undefined;
   });
+}
+
+export function showLostRow(): void {
+  void showWarningMessage(
+    l10n.t('Nothing was done, because the row was being updated or no longer exists. Try again.'),
+  );
 }
 
 /**
@@ -73,10 +77,11 @@ export function registerCommands<Name extends CommandName>(
 }
 
 interface Caller {
-  readonly id: CommandId;
+  /** Absent for all commands. */
+  readonly id?: CommandId;
   /** Returns true if the first argument of the command is from this caller. */
   readonly isCaller: (argument: unknown) => boolean;
-  readonly handler: (...args: readonly unknown[]) => unknown;
+  readonly handler: (argument: unknown, id: CommandId) => unknown;
 }
 
 const callers = new Set<Caller>();

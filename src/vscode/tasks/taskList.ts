@@ -24,6 +24,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
     l10n.t('Find'),
     {
       searchKeys: l10n.t('go to key, find an object, kubectl get, pod, secret'),
+      openAsTable: l10n.t('list Pods or keys, k9s, labels'),
       searchValues: l10n.t('grep, text, content'),
       watch: l10n.t('live changes, events, follow'),
       groupByNamespace: l10n.t('tree, kinds'),

@@ -68,7 +68,7 @@ export class Tab {
       tabs.find(({ pages }) => pages.some(page => kindOf(page.name) === kindOf(name))) ??
       tabs.find(tab => tab.invitations > 0);
     shared?.webviewPanel.reveal();
-    const type = panels[name === 'secretData' || name === 'watch' ? name : 'pages'];
+    const type = panels[name === 'secretData' || name === 'table' || name === 'watch' ? name : 'pages'];
     if (isPageName(name) && ![...openTabs].some(tab => tab.webviewPanel.title === title)) {
       // After a reload, VS Code hands a tab over only when it is first shown, and an extension cannot show it.
       const isWaiting = ({ input, label, isActive }: vscode.Tab) =>

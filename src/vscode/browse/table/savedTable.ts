@@ -1,0 +1,31 @@
+/** What a tab keeps of its table for a later window. */
+import { optional, record, type ShapeType, text } from '../../../core/base/shape';
+import { maxDocumentKey } from '../../../core/keyspace/keyPath';
+import { bytesFromKeyText, keyText } from '../../../core/keyspace/keyText';
+import { filterText, type TableSort, tableSort } from '../../../protocol/table';
+import type { PrefixTarget } from '../../shared/targets/keyTarget';
+
+/** What the user has chosen to see. */
+export interface TableChoice extends PrefixTarget {
+  readonly filter: string;
+  /** It stays while the table shows a kind without that column. */
+  readonly sort: TableSort | undefined;
+}
+
+/** A byte takes up to four characters. */
+const prefix = text(4 * maxDocumentKey);
+const savedTable = record({ connectionId: text(), prefix, filter: filterText, sort: optional(tableSort) });
+
+export function saveTable({ sort, ...choice }: TableChoice): ShapeType<typeof savedTable> {
+  return { ...choice, prefix: keyText(choice.prefix), ...(sort && { sort }) };
+}
+
+/** Returns undefined if the data is not valid. */
+export function readSavedTable(kept: unknown): TableChoice | undefined {
+  if (!savedTable(kept)) {
+    return undefined;
+  }
+  const { connectionId, filter, sort } = kept;
+  const bytes = bytesFromKeyText(kept.prefix);
+  return bytes && { connectionId, prefix: bytes, filter, sort };
+}

@@ -1,0 +1,81 @@
+import * as l10n from '@vscode/l10n';
+import type { TableFrame, TableHeadingView, TableRowsView } from '../../../protocol/table';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { atRevision, nameText, shortened } from '../../../report/messageText';
+import { type Connection, type Connections, isKine } from '../../shared/connections/connection';
+import { isWritable } from '../connectionItem';
+import { namespaceColumn } from './tableContent';
+import { type RowsSummary, summarizeRows } from './tableHeadingView';
+import { findObjectsPlace, kindsText, prefixText } from './tablePlace';
+import type { TableSession } from './tableSession';
+
+const noRows: TableRowsView = {
+  generation: 0,
+  first: 0,
+  end: 0,
+  from: 0,
+  rows: [],
+  active: undefined,
+  top: undefined,
+  selectedCount: 0,
+};
+
+/** Returns everything that the page of a table shows at this moment. */
+export function drawFrame(
+  connections: Connections,
+  connection: Connection,
+  prefix: Uint8Array,
+  session: TableSession | undefined,
+): TableFrame {
+  const table = session?.table;
+  const { configuration, browsedRevision, etcdPrefixes } = connection;
+  const place = findObjectsPlace(prefix, etcdPrefixes);
+  const columns = table?.columns ?? [];
+  const hasNamespaces = columns.some(({ name, length }) => name === namespaceColumn.name && length > 0);
+  const allNamespaces = hasNamespaces ? l10n.t('All namespaces') : undefined;
+  const name = shortened(configuration.name);
+  const obstacle = findObstacle(connections, connection, session);
+  const summary: RowsSummary = table
+    ? summarizeRows(table)
+    : { count: '', problems: [], notice: '', isStale: false, emptyText: obstacle ? '' : l10n.t('Reading…') };
+  return {
+    heading: {
+      ...summary,
+      connection: browsedRevision === undefined ? name : atRevision(name, browsedRevision),
+      kind: place ? kindsText(place) : prefixText(prefix),
+      namespace: place?.namespace === undefined ? allNamespaces : nameText(place.namespace),
+      notice: [obstacle?.notice, summary.notice].filter(Boolean).join(' '),
+      retryLabel: obstacle?.retryLabel,
+    },
+    columns,
+    sort: table?.sort,
+    list: table?.draw(listTokens(connection)) ?? noRows,
+  };
+}
+
+/** Returns why nothing is read until the user acts. */
+function findObstacle(
+  connections: Connections,
+  { state }: Connection,
+  session: TableSession | undefined,
+): Pick<TableHeadingView, 'notice' | 'retryLabel'> | undefined {
+  if (state.kind === 'disconnected') {
+    return { notice: l10n.t('Not connected.'), retryLabel: l10n.t('Connect') };
+  }
+  const failure = state.kind === 'failed' ? state : session?.failure;
+  return failure && { notice: errorSentence(failure.error, connections), retryLabel: l10n.t('Try Again') };
+}
+
+/** Returns the words for the conditions of menus that the tree gives the keys of a connection. */
+function listTokens(connection: Connection): string {
+  const isFile = connection.configuration.file !== undefined;
+  const tokens = {
+    writable: isWritable(connection),
+    live: !isFile,
+    kine: isKine(connection),
+    former: isFile || connection.browsedRevision !== undefined,
+  };
+  return Object.entries(tokens)
+    .flatMap(([token, applies]) => (applies ? token : []))
+    .join(' ');
+}

@@ -1,0 +1,77 @@
+/** The line above a table: how many rows it has, and why they may be old or incomplete. */
+import * as l10n from '@vscode/l10n';
+import { describeAges, freshnessText } from '../../../capabilities/browse';
+import { Completeness } from '../../../capabilities/completeness';
+import { prefixRange } from '../../../core/base/keyValue';
+import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/table';
+import { numberText } from '../../../report/messageText';
+import { type LiveTable, maxTableRows } from './liveTable';
+import { rowsText } from './tablePlace';
+
+export type RowsSummary = Pick<TableHeadingView, 'count' | 'problems' | 'notice' | 'isStale' | 'emptyText'>;
+
+export function summarizeRows(table: LiveTable, now = Date.now()): RowsSummary {
+  const { list, freshness, content } = table;
+  const gaps = listGaps(table);
+  const isRead = freshness.kind !== 'reading' && (freshness.kind !== 'stale' || freshness.readAt !== undefined);
+  const isComplete = isRead && gaps.length === 0;
+  const all = rowsText(list.total, content.place);
+  const shown = list.end - list.first;
+  const notices = [freshnessText(freshness, now), ...gaps, describeAges(content)];
+  return {
+    count: phraseCount(shown === list.total ? undefined : shown, all, isComplete),
+    problems: problemStates
+      .filter(state => list.count(state) > 0)
+      .map(state => ({ state, text: phraseProblem(state, numberText(list.count(state))) })),
+    notice: notices.filter(Boolean).join(' '),
+    isStale: freshness.kind === 'stale',
+    emptyText: phraseEmptiness(table, isComplete),
+  };
+}
+
+function listGaps({ content: { source, prefix }, isPartial }: LiveTable): readonly string[] {
+  const completeness = new Completeness([prefixRange(prefix)]);
+  completeness.uses(source);
+  if (isPartial) {
+    completeness.omit(
+      l10n.t('Only {0} rows are listed. Choose a namespace or a longer prefix.', numberText(maxTableRows)),
+    );
+  }
+  return completeness.sentences;
+}
+
+/** @param matching Undefined if the filter hides nothing. */
+function phraseCount(matching: number | undefined, all: string, isComplete: boolean): string {
+  if (matching === undefined) {
+    return isComplete ? all : l10n.t('At least {0}', all);
+  }
+  return isComplete
+    ? l10n.t('{0} of {1}', numberText(matching), all)
+    : l10n.t('{0} of at least {1}', numberText(matching), all);
+}
+
+function phraseProblem(state: ProblemState, count: string): string {
+  switch (state) {
+    case 'unhealthy':
+      return l10n.t('{0} unhealthy', count);
+    case 'warning':
+      return l10n.t('{0} with a warning', count);
+    case 'unreadable':
+      return l10n.t('{0} not readable', count);
+    case 'plaintext':
+      return l10n.t('{0} in plaintext', count);
+  }
+}
+
+function phraseEmptiness({ list, freshness, isFilterValid }: LiveTable, isComplete: boolean): string {
+  if (!isFilterValid) {
+    return l10n.t('The label selector is not valid. Enter one such as app=web,tier!=db.');
+  }
+  if (freshness.kind === 'reading') {
+    return l10n.t('Reading…');
+  }
+  if (list.total > 0) {
+    return l10n.t('No row matches the filter.');
+  }
+  return isComplete ? l10n.t('There is nothing here.') : l10n.t('Nothing was read.');
+}

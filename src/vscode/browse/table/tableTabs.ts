@@ -1,0 +1,86 @@
+import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
+import { DisposableOwner } from '../../../core/base/disposable';
+import { isRecord } from '../../../core/base/isRecord';
+import type { CommandId } from '../../../manifest/commands';
+import { panels } from '../../../manifest/ids';
+import { rowContext } from '../../../protocol/table';
+import { handleForCaller, showLostRow } from '../../shared/commandRegistry';
+import { shownSource } from '../../shared/connections/connectedSource';
+import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import type { Services } from '../../shared/services';
+import { isPrefixTarget, type PrefixTarget } from '../../shared/targets/keyTarget';
+import { chooseKind } from './chooseTable';
+import { readSavedTable, type TableChoice } from './savedTable';
+import { TablePanel } from './tablePanel';
+
+/** The tables of this window, one tab each. */
+export class TableTabs extends DisposableOwner {
+  private readonly panels = new Map<number, TablePanel>();
+  private nextNumber = 0;
+
+  constructor(private readonly services: Services) {
+    super();
+    this.disposables.add(
+      handleForCaller({
+        // VS Code adds this field after those of the page, so a page can neither forge nor hide it.
+        isCaller: context => isRecord(context) && context.webview === panels.table,
+        handler: (context, command) => this.runFromMenu(command, context),
+      }),
+    );
+  }
+
+  /** Shows the table of a directory. Without one, it asks for the connection and the kind. */
+  async open(row: unknown): Promise<void> {
+    const target = isPrefixTarget(row) ? row : await this.askTarget(row);
+    if (!target) {
+      return;
+    }
+    const { connectionId, prefix } = target;
+    await this.services.connections.connect(connectionId);
+    const existing = [...this.panels.values()].find(panel => panel.shows(target));
+    if (existing) {
+      existing.reveal();
+    } else {
+      this.add({ connectionId, prefix, filter: '', sort: undefined });
+    }
+  }
+
+  /** Restores a tab of an earlier window. Returns false if its connection no longer exists, or if its saved state is invalid. */
+  restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
+    const choice = readSavedTable(kept);
+    if (!choice || !this.services.connections.find(choice.connectionId)) {
+      return false;
+    }
+    this.add(choice, tab);
+    return true;
+  }
+
+  private async askTarget(row: unknown): Promise<PrefixTarget | undefined> {
+    const connection = await chooseConnection(this.services, row, { title: l10n.t('Open as Table') });
+    if (!connection) {
+      return undefined;
+    }
+    const connectionId = connection.configuration.id;
+    const prefix = await chooseKind(await shownSource(this.services.connections, connectionId));
+    return prefix && { connectionId, prefix };
+  }
+
+  private add(choice: TableChoice, restoredTab?: vscode.WebviewPanel): void {
+    const number = this.nextNumber++;
+    const panel = this.disposables.add(new TablePanel(this.services, choice, number, restoredTab));
+    this.panels.set(number, panel);
+    panel.onDidDispose(() => {
+      this.panels.delete(number);
+      this.disposables.delete(panel);
+    });
+  }
+
+  private async runFromMenu(command: CommandId, context: unknown): Promise<void> {
+    if (rowContext(context) && this.panels.has(context.table)) {
+      await this.panels.get(context.table)?.runFromMenu(command, context);
+    } else {
+      showLostRow();
+    }
+  }
+}
