@@ -15,8 +15,10 @@ import {
 } from '../json';
 import type { OmitsField } from '../protobuf/decodeMessage';
 import type { RegistryKey } from '../registryPath';
+import { formatTargets } from './autoscalerTargets';
 import { type Cell, formatKubectlDuration } from './cells';
 import { podTable } from './podTable';
+import { formatLabelSelector, formatLabels } from './selectorCells';
 import {
   ageSince,
   findStatusCondition,
@@ -80,10 +82,30 @@ function judgeReplicas(
 
 const readyReplicas: ReadCell = object => judgeReplicas(object).status;
 
-function nodeSelector(object: JsonValue): string {
-  const labels = objectAt(object, 'spec', 'template', 'spec', 'nodeSelector');
-  return sortDistinct(Object.keys(labels).map(name => `${name}=${textAt(labels, name)}`)).join() || none;
+const labelsIn = (path: string) => (object: JsonValue) => formatLabels(objectAt(object, ...path.split('.')));
+
+/** @param spec The path of the specification that has the template of the Pods. */
+function containerColumns(spec = 'spec'): Columns {
+  const path = `${spec}.template.spec.containers`.split('.');
+  const joined = (field: string) => (object: JsonValue) =>
+    objectsAt(object, ...path)
+      .map(textIn(field))
+      .join();
+  return { CONTAINERS: { wide: joined('name') }, IMAGES: { wide: joined('image') } };
 }
+
+/** @param spec As for {@link containerColumns}. */
+function workloadColumns(spec = 'spec'): Columns {
+  const path = `${spec}.selector`.split('.');
+  return { ...containerColumns(spec), SELECTOR: { wide: object => formatLabelSelector(objectAt(object, ...path)) } };
+}
+
+const replicaCounts: Columns = {
+  DESIRED: countIn('spec.replicas'),
+  CURRENT: countIn('status.replicas'),
+  READY: countIn('status.readyReplicas'),
+  AGE: age,
+};
 
 function jobStatus(job: JsonValue): string {
   const isTrue = (state: string) => (state === 'Terminating' ? isBeingDeleted(job) : isConditionTrue(job, state));
@@ -161,6 +183,13 @@ function nodeRoles(node: JsonValue): string {
   return sortDistinct([...roles, textAt(labels, 'kubernetes.io/role') ?? '']).join() || none;
 }
 
+const nodeAddress = (type: string) => (node: JsonValue) =>
+  textAt(
+    objectsAt(node, 'status', 'addresses').find(each => each.type === type),
+    'address',
+  ) ?? none;
+const nodeInfo = (field: string) => (node: JsonValue) => textAt(node, 'status', 'nodeInfo', field) || '<unknown>';
+
 const modeNames = { ReadWriteOnce: 'RWO', ReadOnlyMany: 'ROX', ReadWriteMany: 'RWX', ReadWriteOncePod: 'RWOP' };
 const accessModes = (part: string) => (object: JsonValue) =>
   Object.entries(modeNames)
@@ -187,9 +216,15 @@ const volumeClasses: Columns = {
   VOLUMEATTRIBUTESCLASS: textIn('spec.volumeAttributesClassName', unset),
 };
 
+const volumeMode = textIn('spec.volumeMode', 'Filesystem');
+
+function namespacedName(reference: JsonValue): string {
+  return `${textIn('namespace')(reference)}/${textIn('name')(reference)}`;
+}
+
 function volumeClaim(volume: JsonValue): string {
   const { claimRef } = objectAt(volume, 'spec');
-  return claimRef ? `${textIn('namespace')(claimRef)}/${textIn('name')(claimRef)}` : '';
+  return claimRef ? namespacedName(claimRef) : '';
 }
 
 const entryCount: ReadCell = object =>
@@ -205,6 +240,35 @@ const lastSeen: ReadCell = event =>
 const eventTarget: ReadCell = event =>
   [textIn('involvedObject.kind')(event).toLowerCase(), textIn('involvedObject.name')(event)].filter(Boolean).join('/');
 
+function eventSource(event: JsonValue): string {
+  const component = textAt(event, 'source', 'component') || textIn('reportingComponent')(event);
+  const instance = textAt(event, 'source', 'host') || textAt(event, 'reportingInstance');
+  return instance ? `${component}, ${instance}` : component;
+}
+
+const firstSeen: ReadCell = event => ageSince(timeAt(event, 'firstTimestamp') ?? timeAt(event, 'eventTime'));
+const eventCount: ReadCell = event => String(numberAt(event, 'series', 'count') ?? (numberAt(event, 'count') || 1));
+
+/** Returns `Deployment/web` for the reference at a path. */
+const referenceIn = (path: string) => (object: JsonValue) =>
+  `${textIn(`${path}.kind`)(object)}/${textIn(`${path}.name`)(object)}`;
+
+function subjects(kind: string, format = textIn('name')): ReadCell {
+  return binding =>
+    objectsAt(binding, 'subjects')
+      .filter(subject => subject.kind === kind)
+      .map(format)
+      .join(', ');
+}
+
+const bindingTable = table({
+  ROLE: referenceIn('roleRef'),
+  AGE: age,
+  USERS: { wide: subjects('User') },
+  GROUPS: { wide: subjects('Group') },
+  SERVICEACCOUNTS: { wide: subjects('ServiceAccount', namespacedName) },
+});
+
 /** By the name of the resource. */
 const tables = new Map<string, TableLayouts>(
   Object.entries({
@@ -215,17 +279,14 @@ const tables = new Map<string, TableLayouts>(
         'UP-TO-DATE': countIn('status.updatedReplicas'),
         AVAILABLE: countIn('status.availableReplicas'),
         AGE: age,
+        ...workloadColumns(),
       },
       judgeReplicas,
     ),
-    statefulsets: table({ READY: readyReplicas, AGE: age }, judgeReplicas),
-    replicasets: table(
-      {
-        DESIRED: countIn('spec.replicas'),
-        CURRENT: countIn('status.replicas'),
-        READY: countIn('status.readyReplicas'),
-        AGE: age,
-      },
+    statefulsets: table({ READY: readyReplicas, AGE: age, ...containerColumns() }, judgeReplicas),
+    replicasets: table({ ...replicaCounts, ...workloadColumns() }, judgeReplicas),
+    replicationcontrollers: table(
+      { ...replicaCounts, ...containerColumns(), SELECTOR: { wide: labelsIn('spec.selector') } },
       judgeReplicas,
     ),
     daemonsets: table(
@@ -235,13 +296,14 @@ const tables = new Map<string, TableLayouts>(
         READY: countIn('status.numberReady'),
         'UP-TO-DATE': countIn('status.updatedNumberScheduled'),
         AVAILABLE: countIn('status.numberAvailable'),
-        'NODE SELECTOR': nodeSelector,
+        'NODE SELECTOR': labelsIn('spec.template.spec.nodeSelector'),
         AGE: age,
+        ...workloadColumns(),
       },
       object => judgeReplicas(object, ['status.numberReady', 'status.desiredNumberScheduled']),
     ),
     jobs: table(
-      { STATUS: jobStatus, COMPLETIONS: jobCompletions, DURATION: jobDuration, AGE: age },
+      { STATUS: jobStatus, COMPLETIONS: jobCompletions, DURATION: jobDuration, AGE: age, ...workloadColumns() },
       judgeBy(jobStatus, {
         Running: 'good',
         Complete: 'neutral',
@@ -258,6 +320,15 @@ const tables = new Map<string, TableLayouts>(
       ACTIVE: object => String(listAt(object, 'status', 'active').length),
       'LAST SCHEDULE': lastSchedule,
       AGE: age,
+      ...workloadColumns('spec.jobTemplate.spec'),
+    }),
+    horizontalpodautoscalers: table({
+      REFERENCE: referenceIn('spec.scaleTargetRef'),
+      TARGETS: formatTargets,
+      MINPODS: countIn('spec.minReplicas'),
+      MAXPODS: countIn('spec.maxReplicas'),
+      REPLICAS: countIn('status.currentReplicas'),
+      AGE: age,
     }),
     services: table({
       TYPE: textIn('spec.type'),
@@ -265,6 +336,7 @@ const tables = new Map<string, TableLayouts>(
       'EXTERNAL-IP': externalAddresses,
       'PORT(S)': servicePorts,
       AGE: age,
+      SELECTOR: { wide: labelsIn('spec.selector') },
     }),
     ingresses: table({
       CLASS: textIn('spec.ingressClassName', none),
@@ -274,7 +346,17 @@ const tables = new Map<string, TableLayouts>(
       AGE: age,
     }),
     nodes: table(
-      { STATUS: nodeStatus, ROLES: nodeRoles, AGE: age, VERSION: textIn('status.nodeInfo.kubeletVersion') },
+      {
+        STATUS: nodeStatus,
+        ROLES: nodeRoles,
+        AGE: age,
+        VERSION: textIn('status.nodeInfo.kubeletVersion'),
+        'INTERNAL-IP': { wide: nodeAddress('InternalIP') },
+        'EXTERNAL-IP': { wide: nodeAddress('ExternalIP') },
+        'OS-IMAGE': { wide: nodeInfo('osImage') },
+        'KERNEL-VERSION': { wide: nodeInfo('kernelVersion') },
+        'CONTAINER-RUNTIME': { wide: nodeInfo('containerRuntimeVersion') },
+      },
       judgeBy(nodeStatus, { Ready: 'good', NotReady: 'bad', 'NotReady,SchedulingDisabled': 'bad' }),
     ),
     namespaces: table(
@@ -291,6 +373,7 @@ const tables = new Map<string, TableLayouts>(
         ...volumeClasses,
         REASON: textIn('status.reason'),
         AGE: age,
+        VOLUMEMODE: { wide: volumeMode },
       },
       judgeVolume,
     ),
@@ -302,18 +385,26 @@ const tables = new Map<string, TableLayouts>(
         'ACCESS MODES': ifBound(accessModes('status')),
         ...volumeClasses,
         AGE: age,
+        VOLUMEMODE: { wide: volumeMode },
       },
       judgeVolume,
     ),
     configmaps: table({ DATA: entryCount, AGE: age }),
     secrets: table({ TYPE: textIn('type'), DATA: entryCount, AGE: age }),
+    rolebindings: bindingTable,
+    clusterrolebindings: bindingTable,
     events: table(
       {
         'LAST SEEN': lastSeen,
         TYPE: textIn('type'),
         REASON: textIn('reason'),
         OBJECT: eventTarget,
+        SUBOBJECT: { wide: textIn('involvedObject.fieldPath') },
+        SOURCE: { wide: eventSource },
         MESSAGE: event => textIn('message')(event).trim(),
+        'FIRST SEEN': { wide: firstSeen },
+        COUNT: { wide: eventCount },
+        NAME: { wide: textIn('metadata.name') },
       },
       event => ({
         status: textAt(event, 'reason'),
