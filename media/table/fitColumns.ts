@@ -9,10 +9,8 @@ const mainColumns = [
 /** So many columns are shown however narrow the page is. */
 const minColumns = 2;
 
-/** Pixels, for the default size of the font. */
-const characterWidth = 7.2;
-const capitalWidth = 8;
-const cellPadding = 20;
+/** Pixels. */
+const cellPadding = 16;
 const arrowWidth = 12;
 /** The place for the icon of a problem, and for the scroll bar. The style sheet has the same values. */
 const margins = 28 + 14;
@@ -23,13 +21,14 @@ const maxNeededNameWidth = 260;
 /**
  * Returns the track of a CSS grid for each column; undefined for one that is empty or does not fit.
  * @param pageWidth Pixels.
+ * @param digitWidth The pixels of a digit, which is a little wider than the average letter.
  */
-export function fitColumns(columns: readonly TableColumnView[], pageWidth: number): readonly (string | undefined)[] {
+export function fitColumns(columns: readonly TableColumnView[], pageWidth: number, digitWidth: number): readonly (string | undefined)[] {
   const byImportance = columns.filter(({ length }) => length > 0).toSorted((a, b) => rankColumn(a) - rankColumn(b));
   const tracks = new Map<TableColumnView, string>();
   let room = pageWidth - margins;
   for (const [index, column] of byImportance.entries()) {
-    const full = measureColumn(column);
+    const full = measureColumn(column, digitWidth);
     const useful = Math.min(
       full,
       rankColumn(column) < mainColumns.indexOf('VALUE') ? maxNeededNameWidth : maxNeededWidth,
@@ -50,6 +49,6 @@ function rankColumn({ name, isWide }: TableColumnView): number {
   return rank >= 0 ? rank : mainColumns.length + Number(isWide);
 }
 
-function measureColumn({ name, length }: TableColumnView): number {
-  return Math.ceil(Math.max(length * characterWidth, name.length * capitalWidth + arrowWidth)) + cellPadding;
+function measureColumn({ name, length }: TableColumnView, digitWidth: number): number {
+  return Math.ceil(Math.max(length * digitWidth, name.length * digitWidth + arrowWidth)) + cellPadding;
 }

@@ -40,6 +40,7 @@ const stateColumns = ['STATUS', 'READY', 'REASON', 'ENCRYPTION'];
 /** The rows of a table with certain columns. It sends what the user does to the extension, which keeps the selection. */
 export class TableGrid {
   private readonly grid: Grid<TableRowView>;
+  private readonly digitWidth = measureDigit();
 
   constructor(
     private readonly host: HostClient<typeof table>,
@@ -99,7 +100,7 @@ export class TableGrid {
       id: String(index),
       label: name,
       isSortable,
-      width: pageWidth => fitColumns(this.frame.columns, pageWidth)[index],
+      width: pageWidth => fitColumns(this.frame.columns, pageWidth, this.digitWidth)[index],
       fill: (cell, { cells }) => {
         const text = cells[index] ?? '';
         cell.classList.toggle('is-state', stateColumns.includes(name));
@@ -167,6 +168,14 @@ export class TableGrid {
     }
     return true;
   }
+}
+
+/** Returns pixels. The font depends on the operating system. */
+function measureDigit(): number {
+  const probe = document.body.appendChild(element('span', { class: 'number', text: '0' }));
+  const { width } = probe.getBoundingClientRect();
+  probe.remove();
+  return width;
 }
 
 const isMac = navigator.userAgent.includes('Macintosh');

@@ -59,7 +59,7 @@ describe('from a login to the state of the Pods in a backup', () => {
     assert.equal(await panelPage(page).locator('.table-actions').count(), 0, 'No empty cell covers the ages');
     await panelPage(page).getByRole('textbox', { name: 'Filter' }).fill('oomkilled');
     await panelPage(page).getByText('ContainerCreating').waitFor({ state: 'hidden' });
-    await panelPage(page).getByText('killed', { exact: true }).filter({ visible: true }).click();
+    await panelPage(page).getByText('killed', { exact: true }).filter({ visible: true }).dblclick();
     await waitForEditorText(page, 'name: killed');
   });
 });

@@ -117,6 +117,18 @@ describe('several selected rows', function () {
     assert.deepEqual(await names(), ['/a', '/a2', '/b/1', '/b/2', '/c']);
   });
 
+  it('do not include a key that was created again under the name of a row', async function () {
+    const select = async (name: string) => ({ ...key(name), createRevision: (await cluster.get(name))?.createRevision });
+    const replaced = await select('/a');
+    await cluster.store.delete(replaced.key);
+    await cluster.put('/a', 'value of /a');
+    const { dialogs } = await answering(this, [], () => run(commands.deleteKeys, replaced));
+    assert.deepEqual(dialogs, []);
+    const rows = [replaced, await select('/a2'), await select('/c')];
+    await answering(this, ['Delete 2 Keys'], () => run(commands.deleteKeys, ...rows));
+    assert.deepEqual(await names(), ['/a', '/b/1', '/b/2']);
+  });
+
   it('leaves a key that was written after the question', async () => {
     const { showWarningMessage } = vscode.window;
     Object.assign(vscode.window, {

@@ -30,7 +30,8 @@ export class TableSession implements Disposable {
   }
 
   shows(source: Source, revision: bigint | undefined): boolean {
-    return source === this.options.source && revision === this.options.revision;
+    // A connection returns a new object for the same source each time.
+    return source.wholeReader === this.options.source.wholeReader && revision === this.options.revision;
   }
 
   dispose(): void {

@@ -1,0 +1,209 @@
+import assert from 'node:assert/strict';
+import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
+import { parseLabelSelector } from '../../../src/core/kubernetes/references/selectors';
+import { bytesFromText, latin1FromBytes } from '../../../src/core/base/bytes';
+import { leaseText, prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { currentRevision } from '../../../src/core/keyspace/countKeys';
+import { findLockName, findLocks } from '../../../src/core/keyspace/locks';
+import { measureCell } from '../../../src/core/kubernetes/tables/cells';
+import type { TableRowView, TableSort } from '../../../src/protocol/table';
+import { LiveTable } from '../../../src/vscode/browse/table/liveTable';
+import { openTableContent } from '../../../src/vscode/browse/table/tableContent';
+import { summarizeRows } from '../../../src/vscode/browse/table/tableHeadingView';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { watchersOf } from '../../support/etcd/watchers';
+import { eventually } from '../../support/eventually';
+import { runToResult } from '../../support/runInTest';
+import { type SeededRandom, seededRandom } from '../../support/seededRandom';
+import { sourceOver } from '../../support/sources';
+import { podKey, podValue } from '../../support/storedPods';
+import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+
+const day = 86_400_000;
+
+/** The filters, each with the selector for `get`, and with what the text of a row must satisfy. */
+const filters: readonly { text: string; selector?: string; matches?: (line: string) => boolean }[] = [
+  { text: '' },
+  { text: 'WORKER-1', matches: line => line.includes('worker-1') },
+  { text: '!Running', matches: line => !line.includes('Running') },
+  { text: 'shop !pod-1', matches: line => line.includes('shop') && !line.includes('pod-1') },
+  { text: 'is:unhealthy', matches: line => line.includes('BackOff') },
+  { text: 'app=web', selector: 'app=web' },
+  { text: 'app notin (web, db) shop', selector: 'app notin (web,db)', matches: line => line.includes('shop') },
+  { text: '-l !app', selector: '!app' },
+];
+
+describe('a live table', function () {
+  this.timeout(120_000);
+  let etcd: RunningEtcd;
+  let proxy: TcpProxy;
+  /** The other client, which does not use the link. */
+  let writer: EtcdStore;
+  let linked: EtcdStore;
+  let table: LiveTable;
+
+  before(async () => {
+    etcd = await startEtcd();
+    proxy = await startTcpProxy(Number(new URL(etcd.endpoints[0] ?? '').port));
+    writer = await openEtcd({ endpoints: etcd.endpoints });
+    linked = await openEtcd({ endpoints: [`http://127.0.0.1:${proxy.port}`] });
+  });
+  afterEach(() => table?.dispose());
+  after(async () => {
+    linked?.close();
+    writer?.close();
+    await proxy?.close();
+    await etcd?.stop();
+  });
+
+  async function open(prefix: string, source = sourceOver(linked)): Promise<void> {
+    table = new LiveTable(await openTableContent(source, bytesFromText(prefix), {}), () => undefined);
+    table.setViewport({ generation: 0, top: 0, visibleRows: 200 });
+    table.follow();
+  }
+
+  const shownRows = (): readonly TableRowView[] => table.draw('').rows;
+
+  /** Makes changes while the table watches, while it is paused, or while its link is lost and the history is compacted. */
+  async function disturb(round: number, change: () => Promise<void>): Promise<void> {
+    if (round % 8 === 3) {
+      proxy.stall();
+      proxy.cut();
+      await change();
+      await etcd.etcdctl(['compact', String(await currentRevision(writer))]);
+      await eventually('the age of the rows', () => assert.match(summarizeRows(table).notice, /^Read .* ago/), 30_000);
+      assert.ok(summarizeRows(table).isStale);
+      proxy.resume();
+    } else if (round % 8 === 6) {
+      table.pause();
+      await eventually('the end of the watch', async () => (await watchersOf(etcd)) === 0);
+      await change();
+      table.follow();
+    } else {
+      await change();
+    }
+  }
+
+  async function changePods(random: SeededRandom): Promise<void> {
+    for (let count = 0; count < 12; count++) {
+      const pod = {
+        namespace: random.pick(['shop', 'billing']),
+        name: `pod-${random.below(25)}`,
+        status: random.pick(['Running', 'Running', 'Pending', 'CrashLoopBackOff', 'ImagePullBackOff']),
+        restarts: random.below(12),
+        node: `worker-${random.below(12)}`,
+        labels: random.pick<Record<string, string>>([{}, { app: 'web' }, { app: 'db' }, { app: 'cache' }]),
+        // The text of these ages does not change during the test, and equal texts have equal times.
+        createdAt: Math.floor(Date.now() / day) * day - (10 + random.below(30)) * day,
+      };
+      const action = random.below(10);
+      if (action < 3) {
+        await writer.delete(podKey(pod));
+      }
+      if (action > 1) {
+        await writer.put(podKey(pod), action === 9 ? bytesFromText('k8s\0broken') : podValue(pod));
+      }
+    }
+  }
+
+  async function readPods(selector?: string) {
+    const directories = [bytesFromText('/registry/pods/')];
+    const labels = selector === undefined ? undefined : parseLabelSelector(selector);
+    const { tables } = await readObjectTables(sourceOver(writer), { directories, selector: labels, width: 'wide' }, {});
+    return tables[0] ?? assert.fail('no table');
+  }
+
+  function compareCells(one = '', other = ''): number {
+    const measure = (cell: string) => measureCell(cell) ?? -1;
+    return measure(one) - measure(other) || one.localeCompare(other, 'en', { numeric: true });
+  }
+
+  it('has the rows, cells, order and counts of a fresh `get`, also after a lost link and a compaction @slow', async () => {
+    const random = seededRandom(120);
+    await changePods(random);
+    await open('/registry/pods/');
+    assert.equal(summarizeRows(table).count, 'At least 0 Pods');
+    for (let round = 0; round < 32; round++) {
+      const { text, selector, matches = () => true } = random.pick(filters);
+      const column = random.pick(['NAME', 'STATUS', 'RESTARTS', 'AGE', 'NODE', 'MESSAGE']);
+      const sort: TableSort = { column, isDescending: random.below(2) === 0 };
+      table.setFilter(text);
+      table.setSort(sort);
+      await disturb(round, () => changePods(random));
+      const all = await readPods();
+      const index = all.head.indexOf(column);
+      const expected = (await readPods(selector)).rows
+        .filter(({ cells, health }) => matches(cells.join(' ')) && !(selector && health === 'unreadable'))
+        .map(({ cells }) => cells)
+        .sort((one, other) => compareCells(one[index], other[index]) * (sort.isDescending ? -1 : 1));
+      const counted = { bad: 'unhealthy', warning: 'with a warning', unreadable: 'not readable' };
+      const problems = Object.entries(counted)
+        .map(([health, words]) => `${all.rows.filter(row => row.health === health).length} ${words}`)
+        .filter(each => !each.startsWith('0'));
+      const total = `${all.rows.length} Pods`;
+      const check = () => {
+        const summary = summarizeRows(table);
+        assert.deepEqual(table.columns.map(({ name }) => name), all.head);
+        assert.deepEqual(shownRows().map(({ cells }) => cells), expected);
+        assert.equal(summary.count, expected.length === all.rows.length ? total : `${expected.length} of ${total}`);
+        assert.deepEqual(summary.problems.map(each => each.text), problems);
+        assert.equal(summary.isStale, false);
+      };
+      await eventually(`round ${round}, with '${text}' and by ${column}`, check, 30_000);
+    }
+  });
+
+  it('has the values, leases and lock holders of a fresh read @slow', async () => {
+    const random = seededRandom(121);
+    const prefix = bytesFromText('/app/');
+    const leases = await Promise.all([1, 2, 3, 4].map(hours => writer.leases.grant(hours * 36_000 + 1800)));
+    const changeKeys = async () => {
+      for (let count = 0; count < 8; count++) {
+        const lease = random.pick(leases);
+        const name = random.pick(['mode', 'password', 'leader', `jobs/${leaseText(lease)}`, `jobs/a/${leaseText(lease)}`]);
+        const key = bytesFromText(`/app/${name}`);
+        const value = bytesFromText(random.pick(['green', 'blue', '', 'long '.repeat(20)]));
+        await (random.below(3) === 0 ? writer.delete(key) : writer.put(key, value, { lease: random.pick([lease, lease, 0n]) }));
+      }
+    };
+    await open('/app/');
+    for (let round = 0; round < 16; round++) {
+      await disturb(round, changeKeys);
+      const { locks } = await findLocks(writer, { prefix });
+      const expected = (await writer.range(prefixRange(prefix))).keyValues.map(stored => {
+        const name = latin1FromBytes(stored.key).slice(prefix.length);
+        const value = latin1FromBytes(stored.value);
+        const isHidden = value.length > 60 || (name === 'password' && value !== '');
+        const lock = locks.find(each => latin1FromBytes(each.name) === findLockName(stored)?.replace(/\/$/, ''));
+        const role = lock?.keys[0]?.createRevision === stored.createRevision ? 'holder' : 'waiting';
+        const hours = 10 * (leases.indexOf(stored.lease) + 1);
+        const ofLease = stored.lease === 0n ? ['', '', ''] : [`${hours}h`, lock ? role : '', leaseText(stored.lease)];
+        return [name, isHidden ? '<not shown>' : value, ...ofLease];
+      });
+      await eventually(`round ${round}`, () => assert.deepEqual(shownRows().map(({ cells }) => cells), expected), 30_000);
+    }
+  });
+
+  it('notices that a lease was renewed @slow', async () => {
+    const lease = await writer.leases.grant(20);
+    await writer.put(bytesFromText('/renewed/key'), bytesFromText('value'), { lease });
+    await open('/renewed/');
+    const remaining = () => measureCell(shownRows()[0]?.cells[2] ?? '') ?? assert.fail('no time');
+    await eventually('the time to count down', () => remaining() <= 13, 15_000);
+    await etcd.etcdctl(['lease', 'keep-alive', '--once', leaseText(lease)]);
+    await eventually('the renewal', () => remaining() > 14);
+  });
+
+  it('says which Secrets are in plaintext', async () => {
+    const key = bytesFromText('/registry/secrets/shop/token');
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'token' }, type: 'Opaque' };
+    await writer.put(key, bytesFromText(JSON.stringify(secret)));
+    await open('/registry/secrets/shop/');
+    await eventually('plaintext', () => assert.equal(shownRows()[0]?.cells.at(-1), 'plaintext'));
+    assert.deepEqual(summarizeRows(table).problems, [{ state: 'plaintext', text: '1 in plaintext' }]);
+    await writer.put(key, bytesFromText(`k8s:enc:aescbc:v1:key1:${'x'.repeat(48)}`));
+    await eventually('the provider', () => assert.equal(shownRows()[0]?.cells.at(-1), 'aescbc'));
+    assert.deepEqual(summarizeRows(table).problems, [{ state: 'unreadable', text: '1 not readable' }]);
+  });
+});
