@@ -1,6 +1,7 @@
 /** Makes the row of a stored object, with the cells that kubectl prints. The terminal and the tab both draw from it. */
 
 import { bytesFromText } from '../../core/base/bytes';
+import { copiedText } from '../../core/base/copiedText';
 import { throwUnless } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { visible } from '../../core/base/visible';
@@ -11,7 +12,7 @@ import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import { corruptedAt } from '../../core/kubernetes/corruption';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { type JsonObject, objectAt } from '../../core/kubernetes/json';
+import { type JsonObject, type JsonValue, objectAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
 import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
 import type { Cell } from '../../core/kubernetes/tables/cells';
@@ -94,9 +95,10 @@ export async function openObjectRows(
       return {
         namespace,
         name: cleanText(namesKind ? `${nameKind(decoded)}/${name}` : name),
-        cells: cells.map(cell => (typeof cell === 'string' ? cleanText(cell) : cell)),
+        // The texts of a decoded object are slices of its value, which a row must not keep in memory.
+        cells: cells.map(cell => (typeof cell === 'string' ? copiedText(cleanText(cell)) : cell)),
         health,
-        labels: withLabels ? objectAt(object, 'metadata', 'labels') : undefined,
+        labels: withLabels ? copyLabels(object) : undefined,
       };
     },
   };
@@ -122,6 +124,11 @@ async function findLayout(
     error => void throwUnless(error, 'auth.permissionDenied', 'log.valueMissing'),
   );
   return readCustomTable(stored && decodeValue(key, await readShownContent(stored, context)).object, width);
+}
+
+function copyLabels(object: JsonValue): JsonObject {
+  const labels = Object.entries(objectAt(object, 'metadata', 'labels'));
+  return Object.fromEntries(labels.map(([name, value]) => [name, typeof value === 'string' ? copiedText(value) : '']));
 }
 
 function markUnreadable(layout: TableLayout, namespace: string, name: string, mark: string): ObjectCells {

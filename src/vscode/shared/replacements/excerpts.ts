@@ -1,3 +1,4 @@
+import { copiedText } from '../../../core/base/copiedText';
 import type { ReplacedValue } from './replaceInValue';
 
 /** A place that changes, with the rest of its line. All parts are short. */
@@ -22,19 +23,14 @@ export function excerptsOf({ text, replacements }: Pick<ReplacedValue, 'text' | 
     const lineEnd = text.indexOf('\n', end);
     const to = Math.min(lineEnd < 0 ? text.length : lineEnd, end + maxAfter);
     return {
-      before: copied((from > 0 && text[from - 1] !== '\n' ? '…' : '') + text.slice(from, start).trimStart()),
-      removed: copied(cut(text.slice(start, end))),
-      added: copied(cut(added)),
-      after: copied(text.slice(end, to).trimEnd()),
+      before: copiedText((from > 0 && text[from - 1] !== '\n' ? '…' : '') + text.slice(from, start).trimStart()),
+      removed: copiedText(cut(text.slice(start, end))),
+      added: copiedText(cut(added)),
+      after: copiedText(text.slice(end, to).trimEnd()),
     };
   });
 }
 
 function cut(text: string): string {
   return text.length > maxChanged ? `${text.slice(0, maxChanged)}…` : text;
-}
-
-/** Returns a text with memory of its own. V8 otherwise keeps the whole text that a part is from. */
-function copied(text: string): string {
-  return Buffer.from(text, 'utf16le').toString('utf16le');
 }
