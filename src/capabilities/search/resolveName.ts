@@ -17,6 +17,7 @@ import type { Source } from '../source';
 import {
   definedDirectory,
   definitions,
+  findCategoryDirectories,
   type ResourceDirectory,
   resourceDirectories,
   usedRegistries,
@@ -119,11 +120,15 @@ export async function resolveName(source: Source, text: string, options: NameOpt
 
 function listCandidates(query: ObjectQuery, path: ObjectPath, directories: readonly ResourceDirectory[]): Candidates {
   const { namespace, name } = path;
-  const scopes = directories.map(each => each.path + (each.isNamespaced && namespace ? `${namespace}/` : ''));
+  const scopes = directories.map(each => pathInScope(each, namespace));
   const lacksNamespace = namespace === undefined && directories.some(({ isNamespaced }) => isNamespaced);
   const keys = scopes.map(scope => scope + (name ?? ''));
   const canBeKey = !query.hasSyntax && query.words.length === 1;
   return { ...path, directories, scopes, keys, lacksNamespace, canBeKey };
+}
+
+function pathInScope({ path, isNamespaced }: ResourceDirectory, namespace: string | undefined): string {
+  return isNamespaced && namespace ? `${path}${namespace}/` : path;
 }
 
 function createRefusal({ text, query }: NameRequest, reason: string, found: string): EtcdscopeError {
@@ -191,8 +196,11 @@ async function resolveForRead(
 
 const maxTypes = 30;
 
+/** The built-in types of kubectl's category `all`, in its order. */
+const typesOfAll = ['po', 'rc', 'svc', 'ds', 'deploy', 'rs', 'sts', 'hpa', 'cj', 'jobs.batch'];
+
 /**
- * Returns the directories of a list of types, such as `pods,svc`; undefined for any other text, and if a key has this name.
+ * Returns the directories of a list of types, such as `pods,svc` or `all`; undefined for any other text, and if a key has this name.
  * @param scope `-A`, `-n NAMESPACE` or nothing.
  * @throws as {@link resolveName}.
  */
@@ -203,13 +211,26 @@ export async function resolveTypeList(
   options: NameOptions,
 ): Promise<Named | undefined> {
   const types = list.split(',');
-  const isList = types.length > 1 && types.length <= maxTypes && types.every(type => /^[a-z][a-z\d.-]*$/i.test(type));
+  const hasSeveral = types.length > 1 || list === 'all';
+  const isList = hasSeveral && types.length <= maxTypes && types.every(type => /^[a-z][a-z\d.-]*$/i.test(type));
   if (!isList || (scope === '' && (await new Lookup([source], options).hasPrefix(list)))) {
     return undefined;
   }
-  const all = await Promise.all(types.map(type => resolveName(source, `${type} ${scope}`.trim(), options)));
-  const directories = [...new Map(all.map(({ key }) => [keyText(key), key])).values()];
-  return all.every(({ kind }) => kind === 'directory') ? { ...(all[0] as Named), directories } : undefined;
+  const resolveType = (type: string) => resolveName(source, `${type} ${scope}`.trim(), options);
+  const resolveAll = async (): Promise<readonly Named[]> => {
+    const [builtIn, custom] = await Promise.all([
+      Promise.all(typesOfAll.map(resolveType)),
+      findCategoryDirectories(source.reader, 'all', options),
+    ]);
+    const { namespace } = parseObjectQuery(scope);
+    return [
+      ...builtIn,
+      ...custom.map((each): Named => ({ kind: 'directory', key: keyFromInput(pathInScope(each, namespace)) })),
+    ];
+  };
+  const named = (await Promise.all(types.map(type => (type === 'all' ? resolveAll() : resolveType(type))))).flat();
+  const directories = [...new Map(named.map(({ key }) => [keyText(key), key])).values()];
+  return named.every(({ kind }) => kind === 'directory') ? { ...(named[0] as Named), directories } : undefined;
 }
 
 /** What the text of a search of keys stands for. */

@@ -8,7 +8,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { walkKeys } from '../../core/keyspace/walkKeys';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { listAt, objectAt, textAt } from '../../core/kubernetes/json';
+import { type JsonObject, listAt, objectAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, knownResources, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 import { knownRegistries } from '../knownRegistries';
@@ -135,5 +135,36 @@ export function definedDirectory(
   const isMeant =
     parseObjectQuery(type).readings[0]?.isKindOf({ resource, group }) ||
     (names.includes(wanted.resource) && group.startsWith(wanted.group));
-  return isMeant ? [{ path: `${registry}/${group}/${resource}/`, isNamespaced: spec.scope !== 'Cluster' }] : [];
+  return isMeant ? [customDirectory(registry, key, spec)] : [];
+}
+
+function customDirectory(registry: string, definition: Uint8Array, spec: JsonObject): ResourceDirectory {
+  const { resource, group } = definedBy(definition);
+  return { path: `${registry}/${group}/${resource}/`, isNamespaced: spec.scope !== 'Cluster' };
+}
+
+/**
+ * Returns the directories of the custom resources whose definitions name a category, by group and name as kubectl lists them.
+ * This reads all definitions.
+ * @throws what the reader throws.
+ */
+export async function findCategoryDirectories(
+  reader: KeyspaceReader,
+  category: string,
+  { signal }: CallOptions,
+): Promise<readonly ResourceDirectory[]> {
+  const found: ResourceDirectory[] = [];
+  for (const registry of await usedRegistries(reader, { signal })) {
+    const prefix = bytesFromText(`${registry}/${definitions}`);
+    for await (const { keyValues } of walkValues(reader, [prefix], { signal, allowsMissingValues: true })) {
+      for (const { key, value } of keyValues) {
+        await yieldIfDue();
+        const spec = objectAt(decodeValue(key, value).object, 'spec');
+        if (listAt(spec, 'names', 'categories').includes(category)) {
+          found.push(customDirectory(registry, key, spec));
+        }
+      }
+    }
+  }
+  return found.sort((one, other) => (one.path < other.path ? -1 : 1));
 }
