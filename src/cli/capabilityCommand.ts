@@ -49,7 +49,7 @@ interface Options extends Readonly<Record<string, unknown>> {
 }
 
 /** Returns the values of `--output`. */
-function outputsOf({ effect, streams = {}, formats = [] }: AnyCapability): readonly string[] {
+export function outputsOf({ effect, streams = {}, formats = [] }: AnyCapability): readonly string[] {
   const reports =
     effect === 'changes' ? ['table', 'json', 'markdown'] : ['table', 'json', 'yaml', 'markdown', 'html', 'junit'];
   return [...new Set([...Object.keys(streams), ...reports, ...formats.map(({ ending }) => ending)])];
@@ -100,8 +100,9 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
       .choices(outputs)
       .default(capability.preferredStream ?? 'table'),
   );
-  // This is etcdctl's name for the same option.
-  command.addOption(new Option('-w, --write-out <format>').choices(outputs).hideHelp());
+  // This is etcdctl's name for the same option. If its letter is taken, see `spellOutWriteOut`.
+  const letter = 'watch' in input.fields ? '' : '-w, ';
+  command.addOption(new Option(`${letter}--write-out <format>`).choices(outputs).hideHelp());
   if (effect === 'changes') {
     command.option('--yes', 'Makes the change. Without it, or with --dry-run, only the consequences are printed.');
     command.option('--confirm <text>', 'For production and for many keys: the text that a run without it asks for.');
@@ -163,7 +164,7 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
 function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
   const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
   // As in kubectl.
-  const short = { namespace: '-n, ', allNamespaces: '-A, ', file: '-f, ', selector: '-l, ' }[name] ?? '';
+  const short = { namespace: '-n, ', allNamespaces: '-A, ', file: '-f, ', selector: '-l, ', watch: '-w, ' }[name] ?? '';
   const option = new Option(
     `${short}${optionName(name)}${value}`,
     isRequired ? `Required. ${description}` : description,

@@ -16,7 +16,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
     why: ['deploy/web -n shop', 'svc/web -n shop --snapshot backup.db'],
   },
   Read: {
-    get: ['deploy/web -n shop', 'pods,svc -A -l app=web'],
+    get: ['deploy/web -n shop', 'all -A -l app=web -o wide'],
     decode: ['value.bin', 'value.bin -o json'],
     list: ['/registry/', 'pods -n shop'],
     search: ['web -n shop', "'spec.replicas > 1' --in fields"],

@@ -8,7 +8,7 @@ import { capabilities, capabilityNames } from '../capabilities';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { frontEnd } from '../report/frontEnd';
 import { textOfReport } from '../report/writers/reportText';
-import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
+import { auditLogOption, collect, type Definitions, defineCommand, outputsOf } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { defineDecode } from './decodeCommand';
 import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
@@ -191,7 +191,7 @@ export async function runProgram(given: readonly string[]): Promise<void> {
     // The help of a group lists its commands with their descriptions.
     const listed = [...definitions].filter(([{ parent }]) => !isComplete && words.includes(parent?.name() ?? ''));
     await Promise.all(listed.map(([, define]) => define()));
-    await program.parseAsync(words, { from: 'user' });
+    await program.parseAsync(await spellOutWriteOut(words), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) {
       await session.fail(error);
@@ -210,6 +210,22 @@ export async function runProgram(given: readonly string[]): Promise<void> {
   } finally {
     await session.end();
   }
+}
+
+/** For `get`, `-w` means `--watch` as in kubectl. Before a format, it keeps the meaning that it has in etcdctl. */
+async function spellOutWriteOut(words: readonly string[]): Promise<readonly string[]> {
+  if (!words.includes('get')) {
+    return words;
+  }
+  const outputs = outputsOf(await capabilities.get());
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  return words.map((word, at) => {
+    const attached = word.slice('-w'.length);
+    if (at >= end || !word.startsWith('-w') || !outputs.includes(attached || (words[at + 1] ?? ''))) {
+      return word;
+    }
+    return attached ? `--write-out=${attached}` : '--write-out';
+  });
 }
 
 async function listConnections({ options, terminal }: Session): Promise<void> {

@@ -13,8 +13,10 @@ import { isLineWithEnd } from '../../core/kubernetes/diff/formatChanges';
 import { isJsonObject, objectAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { matchesSelector, parseLabelSelector } from '../../core/kubernetes/references/selectors';
+import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { numberReadings } from '../../core/kubernetes/render/numberReadings';
 import { renderJson, renderYaml } from '../../core/kubernetes/render/renderValue';
+import type { TableWidth } from '../../core/kubernetes/tables/tableLayout';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { bytesText, keysText, nameText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -29,6 +31,7 @@ import { chooseEditMode } from '../values/documentFormat';
 import { streamNames } from './listCapability';
 import { type ObjectTables, readObjectTables, type TableRequest } from './objectTables';
 import { describeAges, formatObjectTables, objectTablesView, type TableButton } from './objectTablesView';
+import { watchObjectTable } from './watchObjectTable';
 
 const maxSelectorLength = 2000;
 
@@ -41,6 +44,7 @@ const input = inputOf({
       typeof value === 'string' && value.length <= maxSelectorLength && parseLabelSelector(value) !== undefined,
   ),
   at: atField(),
+  watch: field.flag(l10n.t('In a terminal: prints the table, and then a line for each change.')),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
 });
 type Input = ShapeType<typeof input> & {
@@ -130,7 +134,7 @@ function lineEndText(content: DecodedValue): string {
 export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTables, TableButton> = {
   title: l10n.t('Open Key'),
   description: l10n.t(
-    'Prints the value of a key, an object, or a table of types such as pods,svc, as kubectl shows them.',
+    'Prints the value of a key, an object, or a table of types such as pods,svc or all, as kubectl shows them.',
   ),
   needs: 'keyspace',
   effect: 'reads',
@@ -139,7 +143,8 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
   // A key that the log has is current, and a missing one is an error.
   ignoredGaps: ['startsLate'],
   input,
-  run: (source, input, context) => {
+  run: async (source, input, context) => {
+    refuseWatch(input, context);
     const named = input.isDirectory ? ({ kind: 'directory', key: prefixFromInput(input.key) } as const) : context.named;
     if (named?.kind !== 'directory') {
       return run(source, input, context);
@@ -152,15 +157,8 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
   preferredStream: 'value',
   streams: {
     async *value(source, input, context) {
-      if (context.named?.kind === 'directory') {
-        const result = await readObjectTables(source, tableRequest(input, context.named), context);
-        const note = result.tables.some(({ rows }) => rows.length > 0)
-          ? describeAges(result)
-          : l10n.t('No objects were found.');
-        if (note) {
-          context.warn?.(note);
-        }
-        yield* formatObjectTables(result);
+      if (context.named?.kind === 'directory' || input.watch) {
+        yield* streamTables('narrow', source, input, context);
         return;
       }
       const read = await run(source, input, context);
@@ -169,17 +167,74 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
         context.warn?.(lineEndText(read.content));
       }
     },
-    yaml: asKubectl('yaml'),
-    json: asKubectl('json'),
-    async *record(...given) {
+    wide: (...given) => streamTables('wide', ...given),
+    yaml: withoutWatch(asKubectl('yaml')),
+    json: withoutWatch(asKubectl('json')),
+    record: withoutWatch(async function* (...given) {
       yield recordJson(await run(...given));
-    },
-    async *raw(...given) {
+    }),
+    raw: withoutWatch(async function* (...given) {
       yield (await run(...given)).keyValue.value;
-    },
-    name: names,
+    }),
+    name: withoutWatch(names),
   },
 };
+
+/** @throws EtcdscopeError `input.cannotWatch`, because only the table of kubectl has a line for each change. */
+function refuseWatch({ watch }: Input, { conceal }: RunContext): void {
+  if (watch) {
+    throw new EtcdscopeError('input.cannotWatch', { reason: conceal ? 'agent' : 'format' });
+  }
+}
+
+type Stream = (source: Source, input: Input, context: RunContext) => AsyncIterable<string | Uint8Array>;
+
+function withoutWatch(stream: Stream): Stream {
+  return (source, input, context) => {
+    refuseWatch(input, context);
+    return stream(source, input, context);
+  };
+}
+
+/** Yields what kubectl prints for types, or for one object. */
+async function* streamTables(
+  width: TableWidth,
+  source: Source,
+  input: Input,
+  context: RunContext,
+): AsyncGenerator<string> {
+  const { named } = context;
+  const request = { ...(named?.kind === 'directory' ? tableRequest(input, named) : rowRequest(source, input)), width };
+  const throwIfMissing = () => request.key && run(source, input, context);
+  if (input.watch) {
+    await throwIfMissing();
+    yield* watchObjectTable(source, request, context);
+    return;
+  }
+  const result = await readObjectTables(source, request, context);
+  if (result.tables.every(({ rows }) => rows.length === 0)) {
+    await throwIfMissing();
+    context.warn?.(l10n.t('No objects were found.'));
+    return;
+  }
+  const note = describeAges(result);
+  if (note) {
+    context.warn?.(note);
+  }
+  yield* formatObjectTables(result);
+}
+
+/** Returns the request for a table with the one object that the input names. @throws EtcdscopeError `input.notOneObject`. */
+function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector }: Input): TableRequest {
+  const key = keyFromInput(name);
+  if (describeRegistryKey(key, etcdPrefixes)?.name === undefined) {
+    throw new EtcdscopeError('input.notOneObject', { name, reason: 'table' });
+  }
+  if (selector !== undefined) {
+    throw new EtcdscopeError('input.notOneObject', { name, reason: 'selector' });
+  }
+  return { directories: [keyFromInput(name.slice(0, name.lastIndexOf('/') + 1))], key, at };
+}
 
 function tableRequest({ at, selector }: Input, { key, directories = [key] }: Named): TableRequest {
   return { directories, at, selector: selector === undefined ? undefined : parseLabelSelector(selector) };
@@ -199,8 +254,14 @@ async function* names(source: Source, input: Input, context: RunContext): AsyncG
     }
     return;
   }
-  for (const directory of request.directories) {
-    yield* streamNames(source, { prefix: keyText(directory), at: input.at }, context);
+  const reader = await readerAt(source.reader, input.at, context);
+  const counts = await Promise.all(request.directories.map(directory => countKeys(reader, directory, context)));
+  const used = request.directories.filter((_, index) => counts[index] !== 0);
+  if (used.length === 0) {
+    context.warn?.(l10n.t('No objects were found.'));
+  }
+  for (const directory of used) {
+    yield* streamNames({ ...source, reader }, { prefix: keyText(directory) }, context);
   }
 }
 

@@ -2,14 +2,17 @@
 
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
+import { nextKey, prefixRange } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
-import { walkValues } from '../../core/keyspace/walkValues';
+import type { Span } from '../../core/keyspace/partition';
+import { walkSpans } from '../../core/keyspace/walkValues';
 import type { JsonObject } from '../../core/kubernetes/json';
 import { matchesSelector } from '../../core/kubernetes/references/selectors';
 import { cellText } from '../../core/kubernetes/tables/cells';
+import type { TableWidth } from '../../core/kubernetes/tables/tableLayout';
 import { keysText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { timeOfRevision } from '../history/revisionTimes';
@@ -46,13 +49,18 @@ export interface ObjectTables {
 export interface TableRequest {
   /** Each has the objects of one resource, in all namespaces or in one. */
   readonly directories: readonly Uint8Array[];
+  /** The only object to show. It is in the only directory. */
+  readonly key?: Uint8Array | undefined;
+  /** Default: `narrow`. */
+  readonly width?: TableWidth;
   readonly at?: string | undefined;
   /** From `parseLabelSelector`. */
   readonly selector?: JsonObject | undefined;
 }
 
 /** Kubernetes supports 150,000 Pods. The answer to an agent has room for a hundred rows. */
-const [maxRows, maxConcealedRows] = [500_000, 100];
+export const maxTableRows = 500_000;
+const maxConcealedRows = 100;
 
 /** An object that cannot be read is a row that says so, whatever the selector. @throws any error of the reader. */
 export async function readObjectTables(
@@ -60,7 +68,7 @@ export async function readObjectTables(
   request: TableRequest,
   context: RunContext,
 ): Promise<ObjectTables> {
-  const reader = await readerAt(source.reader, request.at, context);
+  const reader = await readerAt(source.reader, request.at, context, request.key);
   const isPresent = currentStore(source) !== undefined && request.at === undefined;
   const time = isPresent ? undefined : await findTime(source, reader, context);
   const reading = new TableReading(reader, request, time ?? Date.now(), context);
@@ -69,6 +77,12 @@ export async function readObjectTables(
     tables.push(await reading.readTable(directory));
   }
   const { revision = await currentRevision(reader, context), isPartial, unreadable } = reading;
+  noteOmissions(unreadable, isPartial, context);
+  return { source: sourceFacts(source, revision), tables, time, isPartial };
+}
+
+/** Adds the gaps of a table to its answer. @param unreadable How many of its objects cannot be read. */
+export function noteOmissions(unreadable: number, isPartial: boolean, context: RunContext): void {
   if (unreadable > 0) {
     context.completeness?.omit(
       l10n.t(
@@ -78,13 +92,54 @@ export async function readObjectTables(
     );
   }
   if (isPartial) {
-    context.completeness?.omit(partialTableText());
+    context.completeness?.omit(l10n.t('There are more objects. Name a namespace or labels, or list the keys.'));
   }
-  return { source: sourceFacts(source, revision), tables, time, isPartial };
 }
 
-function partialTableText(): string {
-  return l10n.t('There are more objects. Name a namespace or labels, or list the keys.');
+/** Returns what makes the rows of one directory of a request. @throws any error of the reader. */
+export function openRequestedRows(
+  reader: KeyspaceReader,
+  directory: Uint8Array,
+  { directories, selector, width = 'narrow' }: TableRequest,
+  context: RunContext,
+): Promise<ObjectRows> {
+  const options = { width, withLabels: selector !== undefined, namesKind: directories.length > 1 };
+  return openObjectRows(reader, directory, context, options);
+}
+
+/** Returns the keys that a request shows of one of its directories. */
+export function requestedSpan(directory: Uint8Array, { key }: TableRequest): Span {
+  return key ? { key, rangeEnd: nextKey(key) } : prefixRange(directory);
+}
+
+/** An unreadable object has no labels, and matches every selector. */
+export function isSelected({ labels }: ObjectCells, { selector }: TableRequest): boolean {
+  return !selector || !labels || matchesSelector(selector, labels);
+}
+
+/** The columns of a table with NAMESPACE and NAME, as kubectl arranges them. */
+export interface ArrangedColumns {
+  readonly head: readonly string[];
+  /** Returns one text for each heading. @param now Milliseconds since 1970. */
+  formatCells(object: ObjectCells, now: number): readonly string[];
+}
+
+/** @param objects Decide whether there is a column for the namespace. */
+export function arrangeColumns({ columns, hidesName }: ObjectRows, objects: readonly ObjectCells[]): ArrangedColumns {
+  const hasNamespaces = objects.some(({ namespace }) => namespace !== '');
+  const arrange = (namespace: string, name: string, others: readonly string[]) => [
+    ...(hasNamespaces ? [namespace] : []),
+    ...(hidesName ? [] : [name]),
+    ...others,
+  ];
+  const titles = columns.map(({ title }) => title);
+  return {
+    head: arrange('NAMESPACE', 'NAME', titles),
+    formatCells: ({ namespace, name, cells }, now) => {
+      const texts = cells.map(cell => cellText(cell, now));
+      return arrange(namespace, name, texts);
+    },
+  };
 }
 
 async function findTime(source: Source, reader: KeyspaceReader, { signal }: RunContext): Promise<number | undefined> {
@@ -105,48 +160,23 @@ class TableReading {
     private readonly now: number,
     private readonly context: RunContext,
   ) {
-    this.rowsLeft = context.conceal ? maxConcealedRows : maxRows;
+    this.rowsLeft = context.conceal ? maxConcealedRows : maxTableRows;
   }
 
   async readTable(directory: Uint8Array): Promise<ObjectTable> {
-    const { selector, directories } = this.request;
-    const objectRows = await openObjectRows(this.reader, directory, this.context, {
-      width: 'narrow',
-      withLabels: selector !== undefined,
-      namesKind: directories.length > 1,
-    });
-    const objects = await this.readObjects(directory, objectRows);
-    const hasNamespaces = objects.some(({ object }) => object.namespace !== '');
-    const arrange = (namespace: string, name: string, others: readonly string[]) => [
-      ...(hasNamespaces ? [namespace] : []),
-      ...(objectRows.hidesName ? [] : [name]),
-      ...others,
-    ];
-    return {
-      directory,
-      resource: objectRows.resource,
-      head: arrange(
-        'NAMESPACE',
-        'NAME',
-        objectRows.columns.map(({ title }) => title),
-      ),
-      rows: objects.map(({ key, object: { namespace, name, cells, health } }) => ({
-        key,
-        cells: arrange(
-          namespace,
-          name,
-          cells.map(cell => cellText(cell, this.now)),
-        ),
-        health,
-      })),
-    };
+    const objectRows = await openRequestedRows(this.reader, directory, this.request, this.context);
+    const found = await this.readObjects(directory, objectRows);
+    const objects = found.map(({ object }) => object);
+    const { head, formatCells } = arrangeColumns(objectRows, objects);
+    const rows = found.map(({ key, object }) => ({ key, cells: formatCells(object, this.now), health: object.health }));
+    return { directory, resource: objectRows.resource, head, rows };
   }
 
   private async readObjects(directory: Uint8Array, objectRows: ObjectRows) {
-    const { selector } = this.request;
+    const span = requestedSpan(directory, this.request);
     const objects: { readonly key: string; readonly object: ObjectCells }[] = [];
     const options = { signal: this.context.signal, sharesMemory: true };
-    for await (const { keyValues, revision } of walkValues(this.reader, [directory], options)) {
+    for await (const { keyValues, revision } of walkSpans(this.reader, [span], options)) {
       this.revision = revision;
       await yieldIfDue();
       for (const stored of keyValues) {
@@ -154,7 +184,7 @@ class TableReading {
         if (object.health === 'unreadable') {
           this.unreadable++;
         }
-        if (selector && object.labels && !matchesSelector(selector, object.labels)) {
+        if (!isSelected(object, this.request)) {
           continue;
         }
         if (this.rowsLeft-- <= 0) {

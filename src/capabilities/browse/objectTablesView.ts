@@ -8,13 +8,11 @@ import { againAction, type ListColumn, type ReportSection, type ReportState } fr
 import type { Medium } from '../capability';
 import { utcTimeText } from '../history/timeSpanTexts';
 import { sourceHeader } from '../sourceFacts';
+import { AlignedLines } from './alignedLines';
 import type { ObjectRow, ObjectTable, ObjectTables } from './objectTables';
 
-/** As in kubectl. */
-const [columnGap, minColumnWidth] = [3, 6];
 /** The longest name of an object. One long cell must not widen thousands of rows. */
 const maxPaddedLength = 253;
-const linesInChunk = 2000;
 
 function measureColumns({ head, rows }: ObjectTable): readonly number[] {
   return head.map((name, column) =>
@@ -27,20 +25,11 @@ function measureColumns({ head, rows }: ObjectTable): readonly number[] {
 
 /** Yields the text that kubectl prints. */
 export function* formatObjectTables({ tables }: ObjectTables): Generator<string> {
-  for (const [index, table] of tables.filter(({ rows }) => rows.length > 0).entries()) {
-    const widths = measureColumns(table).map(width => Math.max(minColumnWidth, width + columnGap));
-    const format = (cells: readonly string[]) =>
-      `${cells
-        .map((cell, column) => `${cell} `.padEnd(widths[column] ?? 0))
-        .join('')
-        .trimEnd()}\n`;
-    yield (index > 0 ? '\n' : '') + format(table.head);
-    for (let from = 0; from < table.rows.length; from += linesInChunk) {
-      yield table.rows
-        .slice(from, from + linesInChunk)
-        .map(({ cells }) => format(cells))
-        .join('');
+  for (const [index, { head, rows }] of tables.filter(table => table.rows.length > 0).entries()) {
+    if (index > 0) {
+      yield '\n';
     }
+    yield* new AlignedLines().format([head, ...rows.map(({ cells }) => cells)]);
   }
 }
 

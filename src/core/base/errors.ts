@@ -103,6 +103,7 @@ export type ErrorCode =
   | 'search.badPattern'
   | 'input.badTime'
   | 'input.badCondition'
+  | 'input.cannotWatch'
   | 'input.noEarlierState'
   | 'input.noDiagnostics'
   | 'input.notOneObject'

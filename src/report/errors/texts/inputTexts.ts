@@ -53,6 +53,25 @@ export function inputTexts(): ErrorTexts<'input'> {
         })[fact('reason') ?? ''] ??
         l10n.t('Write a field, one of = != > >= < <= ~ and a value, such as spec.replicas > 3.'),
     },
+    'input.cannotWatch': {
+      summary: l10n.t('cannot be watched'),
+      sentence: ({ fact }) => {
+        switch (fact('reason')) {
+          case 'file':
+            return l10n.t('A file does not change: omit --watch, or name a cluster.');
+          case 'past':
+            return l10n.t('An earlier revision does not change: omit --at, or use etcdscope watch --since.');
+          case 'severalTypes':
+            return l10n.t('Only one type can be watched at a time, as in get pods --watch.');
+          case 'agent':
+            return l10n.t('Only a terminal can watch a table: omit "watch", and repeat the call later.');
+          default:
+            return l10n.t(
+              '--watch works only with the default output and -o wide: for JSON, use etcdscope watch -o jsonl.',
+            );
+        }
+      },
+    },
     'input.noEarlierState': {
       summary: l10n.t('nothing to compare with'),
       sentence: () =>
@@ -96,6 +115,11 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t("'{0}' names all objects of a type. Add the name of one, or --prefix for all.", name);
           case 'selector':
             return l10n.t("Labels select among the objects of a type, as in pods -l app=web. '{0}' is no type.", name);
+          case 'table':
+            return l10n.t(
+              "-o wide and --watch require a type or an object, such as pods. For the key '{0}', use etcdscope get or etcdscope watch.",
+              name,
+            );
           case 'scope':
             return l10n.t('Give either the name of one namespace, or -A for all.');
           case 'prefix':
