@@ -46,6 +46,19 @@ const initialized = { conditions: conditions('Initialized') };
 const containers = [container('app')];
 const pods = {
   pending: { spec: { containers } },
+  nominated: { spec: { containers }, status: { nominatedNodeName: 'ready' } },
+  addressed: {
+    spec: {
+      containers,
+      nodeName: 'ready',
+      readinessGates: ['a', 'b', 'c'].map(name => ({ conditionType: `example.com/${name}` })),
+    },
+    status: {
+      podIP: '10.0.0.7',
+      podIPs: [{ ip: '10.0.0.7' }, { ip: 'fd00::7' }],
+      conditions: [...conditions('example.com/a'), { type: 'example.com/b', status: 'False' }],
+    },
+  },
   gated: { spec: { containers, schedulingGates: [{ name: 'example.com/gate' }] } },
   creating: pod('Pending', [waiting('ContainerCreating')]),
   pulling: pod('Pending', [waiting('ImagePullBackOff'), waiting('ErrImagePull')]),
@@ -96,6 +109,22 @@ const replicated = {
     status: { replicas: 4, updatedReplicas: 3, readyReplicas: 2, availableReplicas: 1 },
   },
   idle: { spec: workload({ replicas: 0 }) },
+  picky: {
+    spec: workload(
+      {
+        selector: {
+          matchLabels: labels,
+          matchExpressions: [
+            { key: 'tier', operator: 'NotIn', values: ['db', 'cache'] },
+            { key: 'app', operator: 'In', values: ['web', 'shop'] },
+            { key: 'app', operator: 'Exists' },
+            { key: 'Canary', operator: 'DoesNotExist' },
+          ],
+        },
+      },
+      { containers: [...containers, container('proxy', { image: 'example.com/proxy:1.2' })] },
+    ),
+  },
 };
 const job = (more = {}) => ({ template: { spec: { containers, restartPolicy: 'Never' } }, ...more });
 const ports = [
@@ -111,6 +140,63 @@ const volume = { capacity: storage, accessModes, hostPath: { path: '/data' } };
 const claim = { accessModes, resources: { requests: storage } };
 const involvedObject = { kind: 'Pod', namespace: 'default', name: 'crashing' };
 
+const autoscaler = (metrics: readonly object[], currentMetrics: readonly object[] = []) => ({
+  spec: { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' }, maxReplicas: 5, metrics },
+  status: { currentReplicas: currentMetrics.length, desiredReplicas: 1, currentMetrics },
+});
+const metricSources = {
+  Resource: { name: 'cpu' },
+  ContainerResource: { name: 'memory', container: 'app' },
+  Pods: { metric: { name: 'requests' } },
+  External: { metric: { name: 'queue' } },
+  Object: { metric: { name: 'hits' }, describedObject: { kind: 'Service', name: 'web' } },
+};
+const metric = (type: keyof typeof metricSources, values: object) => ({
+  type,
+  [type.replace(/^./, letter => letter.toLowerCase())]: { ...metricSources[type], ...values },
+});
+const utilization = { target: { type: 'Utilization', averageUtilization: 80 } };
+const average = { target: { type: 'AverageValue', averageValue: '500m' } };
+const total = { target: { type: 'Value', value: '2k' } };
+const measured = { current: { averageUtilization: 0, averageValue: '250m', value: '1k' } };
+const autoscalers = Object.fromEntries(
+  (
+    [
+      ['Resource', utilization, average],
+      ['ContainerResource', utilization, average],
+      ['Pods', average, average],
+      ['External', total, average],
+      ['Object', total, average],
+    ] as const
+  ).flatMap(([type, ...targets]) => {
+    const metrics = targets.map(target => metric(type, target));
+    return [
+      [
+        type.toLowerCase(),
+        autoscaler(
+          metrics,
+          metrics.map(() => metric(type, measured)),
+        ),
+      ],
+      [`${type.toLowerCase()}-unknown`, autoscaler([...metrics, ...metrics])],
+    ];
+  }),
+);
+
+const rbac = 'rbac.authorization.k8s.io';
+const roleRef = { apiGroup: rbac, kind: 'ClusterRole', name: 'view' };
+const bindings = {
+  nobody: { roleRef },
+  many: {
+    roleRef,
+    subjects: ['b', 'a'].flatMap(name => [
+      { apiGroup: rbac, kind: 'User', name },
+      { apiGroup: rbac, kind: 'Group', name: `team-${name}` },
+      { kind: 'ServiceAccount', namespace: 'default', name },
+    ]),
+  },
+};
+
 const columns = [
   ['Ready', 'string', '.status.conditions[?(@.type=="Ready")].status'],
   ['Size', 'integer', '.spec.size'],
@@ -123,11 +209,11 @@ const columns = [
   ['Wrong', 'integer', '.spec.on'],
   ['Since', 'date', '.spec.since'],
 ].map(([name, type, jsonPath]) => ({ name, type, jsonPath }));
-const definition = (kind: string, additionalPrinterColumns: readonly object[]) => ({
+const definition = (kind: string, additionalPrinterColumns: readonly object[], categories: readonly string[]) => ({
   spec: {
     group: 'example.com',
     scope: 'Namespaced',
-    names: { kind, plural: `${kind.toLowerCase()}s` },
+    names: { kind, plural: `${kind.toLowerCase()}s`, categories },
     versions: [
       {
         name: 'v1',
@@ -144,16 +230,24 @@ const apiVersion = 'example.com/v1';
 /** By the path of their resource, in which `@` is the namespace, and by their names. */
 const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
   'apis/apiextensions.k8s.io/v1/customresourcedefinitions': {
-    'widgets.example.com': definition('Widget', [
-      ...columns,
-      { name: 'Wide', type: 'string', jsonPath: '.kind', priority: 1 },
-    ]),
-    'gadgets.example.com': definition('Gadget', []),
+    'widgets.example.com': definition(
+      'Widget',
+      [{ name: 'Wide', type: 'integer', jsonPath: '.spec.size', priority: 1 }, ...columns],
+      ['all'],
+    ),
+    'gadgets.example.com': definition('Gadget', [], ['other', 'all']),
+    'gizmos.example.com': definition('Gizmo', [], ['other']),
   },
   'api/v1/@/pods': pods,
   'apis/apps/v1/@/deployments': replicated,
   'apis/apps/v1/@/statefulsets': replicated,
   'apis/apps/v1/@/replicasets': replicated,
+  'api/v1/@/replicationcontrollers': {
+    web: { spec: workload({ replicas: 3, selector: labels }), status: { replicas: 2, readyReplicas: 1 } },
+  },
+  'apis/autoscaling/v2/@/horizontalpodautoscalers': autoscalers,
+  [`apis/${rbac}/v1/@/rolebindings`]: bindings,
+  [`apis/${rbac}/v1/clusterrolebindings`]: bindings,
   'apis/apps/v1/@/daemonsets': {
     all: { spec: workload() },
     some: {
@@ -190,7 +284,7 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
     },
   },
   'api/v1/@/services': {
-    web: { metadata: { labels }, spec: { ports, externalIPs: ['192.0.2.1'] } },
+    web: { metadata: { labels }, spec: { ports, selector: { tier: 'front', ...labels }, externalIPs: ['192.0.2.1'] } },
     headless: { spec: { clusterIP: 'None' } },
     node: { spec: { type: 'NodePort', ports: [{ port: 80, nodePort: 30_007 }] } },
     pending: { spec: { type: 'LoadBalancer', ports } },
@@ -211,7 +305,21 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
   'api/v1/nodes': {
     ready: {
       metadata: { labels: { 'node-role.kubernetes.io/etcd': '', 'kubernetes.io/role': 'agent' } },
-      status: { conditions: conditions('Ready'), nodeInfo: { kubeletVersion: 'v1.34.3' } },
+      status: {
+        conditions: conditions('Ready'),
+        addresses: [
+          { type: 'Hostname', address: 'ready' },
+          { type: 'ExternalIP', address: '192.0.2.4' },
+          { type: 'InternalIP', address: '10.0.0.4' },
+          { type: 'InternalIP', address: 'fd00::4' },
+        ],
+        nodeInfo: {
+          kubeletVersion: 'v1.34.3',
+          osImage: 'Debian GNU/Linux 12',
+          kernelVersion: '6.1.0',
+          containerRuntimeVersion: 'containerd://2.1.0',
+        },
+      },
     },
     cordoned: { spec: { unschedulable: true }, status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } },
     silent: {},
@@ -219,7 +327,12 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
   'api/v1/namespaces': { leaving: { isDeleted: true } },
   'api/v1/persistentvolumes': {
     bound: {
-      spec: { ...volume, storageClassName: 'fast', claimRef: { namespace: 'default', name: 'bound' } },
+      spec: {
+        ...volume,
+        volumeMode: 'Block',
+        storageClassName: 'fast',
+        claimRef: { namespace: 'default', name: 'bound' },
+      },
       status: { phase: 'Bound' },
     },
     failed: { spec: volume, status: { phase: 'Failed', reason: 'Recycling' } },
@@ -227,7 +340,7 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
   },
   'api/v1/@/persistentvolumeclaims': {
     bound: {
-      spec: { ...claim, storageClassName: 'fast', volumeName: 'bound' },
+      spec: { ...claim, volumeMode: 'Block', storageClassName: 'fast', volumeName: 'bound' },
       status: { phase: 'Bound', accessModes, capacity: storage },
     },
     pending: { spec: { ...claim, volumeAttributesClassName: 'gold' } },
@@ -236,7 +349,8 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
   'api/v1/@/secrets': { login: { type: 'kubernetes.io/basic-auth', stringData: { username: 'a', password: 'b' } } },
   'api/v1/@/events': {
     repeated: {
-      involvedObject,
+      involvedObject: { ...involvedObject, fieldPath: 'spec.containers{c1}' },
+      source: { component: 'kubelet', host: 'ready' },
       type: 'Warning',
       reason: 'BackOff',
       message: ' first\nsecond',
@@ -245,6 +359,17 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
       lastTimestamp: past,
     },
     bare: { involvedObject },
+    hostless: { involvedObject, source: { component: 'scheduler' } },
+    series: {
+      involvedObject,
+      type: 'Normal',
+      reason: 'Pulled',
+      action: 'Pull',
+      eventTime: '2024-01-01T00:00:00.000000Z',
+      series: { count: 7, lastObservedTime: '2024-01-02T00:00:00.000000Z' },
+      reportingComponent: 'example.com/puller',
+      reportingInstance: 'puller-1',
+    },
   },
   'apis/example.com/v1/@/widgets': {
     bare: { apiVersion, kind: 'Widget' },
@@ -257,13 +382,19 @@ const objects: Readonly<Record<string, Readonly<Record<string, Staged>>>> = {
     },
   },
   'apis/example.com/v1/@/gadgets': { bare: { apiVersion, kind: 'Gadget' } },
+  'apis/example.com/v1/@/gizmos': { bare: { apiVersion, kind: 'Gizmo' } },
 };
 
 /** The arguments of `get`. */
 export const tableRequests = [
   ...Object.keys(objects)
     .slice(1)
-    .map(path => `${path.split('/').at(-1)} -A`),
+    .flatMap(path => ['-A', '-A -o wide'].map(options => `${path.split('/').at(-1)} ${options}`)),
+  'all -A',
+  'all -n default -l app=web -o wide',
+  'cm,all,po -n default',
+  'po/addressed -n default -o wide',
+  'node ready -o wide',
   'deploy,svc,widgets -n default',
   'sts,svc -A -l app=web',
   'po -n default -l phase,phase!=Running',
