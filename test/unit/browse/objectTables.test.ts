@@ -2,7 +2,13 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { detailsOfPlainKey } from '../../../src/capabilities/keys/objectDetails';
 import { type JsonValue, textAt } from '../../../src/core/kubernetes/json';
-import { formatKubectlDuration } from '../../../src/core/kubernetes/tables/cells';
+import {
+  type Cell,
+  cellSortValue,
+  cellText,
+  compareSortValues,
+  formatKubectlDuration,
+} from '../../../src/core/kubernetes/tables/cells';
 import { runCommandLine } from '../../support/commandLine';
 import { readCells, recordedSnapshot, recordedTables } from '../../support/kubectlTables';
 
@@ -28,6 +34,18 @@ describe('the tables of get', function () {
       seconds.map(each => formatKubectlDuration(each * 1000)).join(' '),
       '119s 2m 9m59s 179m 3h1m 47h 2d1h 8d 2y1d',
     );
+  });
+
+  it('keep ages as times, which are sorted the same at any moment', () => {
+    const sortTexts = (cells: readonly Cell[], now: number) =>
+      [...cells]
+        .sort((one, other) => compareSortValues(cellSortValue(one), cellSortValue(other)))
+        .map(cell => cellText(cell, now));
+    const restarts = ['12', { before: '3 (', time: 0, after: ' ago)' }, '0'];
+    assert.deepEqual(sortTexts(restarts, 5000), ['0', '3 (5s ago)', '12']);
+    const durations = [{ time: 0 }, '2m', { time: 4000 }, '', '90s'];
+    assert.deepEqual(sortTexts(durations, 5000), ['', '90s', '2m', '1s', '5s']);
+    assert.deepEqual(sortTexts(durations, 600_000), ['', '90s', '2m', '9m56s', '10m']);
   });
 
   it('select the same objects in a List, and refuse a selector that is not valid', async () => {
