@@ -1,54 +1,63 @@
 /** Decides which columns of a table fit into its page, and how wide they are. */
 import type { TableColumnView } from '../../src/protocol/table';
 
+const textColumns = ['NAME', 'KEY', 'OBJECT', 'MESSAGE'];
+const stateColumns = ['VALUE', 'STATUS', 'ENCRYPTION', 'TTL', 'LOCK'];
+const contextColumns = ['NAMESPACE', 'READY', 'LAST SEEN', 'REASON', 'AGE', 'RESTARTS', 'NODE'];
 /** The columns that stay longest in a narrow page, in this order. The other ones of kubectl follow, and then the wide ones. */
-const mainColumns = [
-  ...['NAME', 'KEY', 'OBJECT', 'MESSAGE', 'VALUE', 'STATUS', 'ENCRYPTION', 'TTL', 'LOCK'],
-  ...['NAMESPACE', 'READY', 'LAST SEEN', 'REASON', 'AGE', 'RESTARTS', 'NODE'],
-];
+const mainColumns = [...textColumns, ...stateColumns, ...contextColumns];
 /** So many columns are shown however narrow the page is. */
 const minColumns = 2;
 
 /** Pixels. */
 const cellPadding = 16;
 const arrowWidth = 12;
-/** The place for the icon of a problem, and for the scroll bar. The style sheet has the same values. */
+/** The place for the icon of a problem, and for the scroll bar. */
 const margins = 28 + 14;
-/** A long text needs this much to be of use, and gets more if there is room. */
-const maxNeededWidth = 200;
-const maxNeededNameWidth = 260;
+/** A column with long cells needs this much to be of use, and gets more if there is room. */
+const usefulWidth = 200;
+const usefulTextWidth = 260;
+/** Wide columns are only added after the others have this much. */
+const comfortableWidth = 640;
 
 /**
  * Returns the track of a CSS grid for each column; undefined for one that is empty or does not fit.
  * @param pageWidth Pixels.
  * @param digitWidth The pixels of a digit, which is a little wider than the average letter.
  */
-export function fitColumns(columns: readonly TableColumnView[], pageWidth: number, digitWidth: number): readonly (string | undefined)[] {
+export function fitColumns(
+  columns: readonly TableColumnView[],
+  pageWidth: number,
+  digitWidth: number,
+): readonly (string | undefined)[] {
   const byImportance = columns.filter(({ length }) => length > 0).toSorted((a, b) => rankColumn(a) - rankColumn(b));
   const tracks = new Map<TableColumnView, string>();
-  let room = pageWidth - margins;
-  for (const [index, column] of byImportance.entries()) {
-    const full = measureColumn(column, digitWidth);
-    const useful = Math.min(
-      full,
-      rankColumn(column) < mainColumns.indexOf('VALUE') ? maxNeededNameWidth : maxNeededWidth,
-    );
-    const needed = index < minColumns ? Math.min(useful, (pageWidth - margins) / minColumns) : useful;
-    // A less important column must not take the place of one that does not fit, or columns would swap while the page is resized.
-    if (index >= minColumns && needed > room) {
+  const room = pageWidth - margins;
+  let needed = 0;
+  let wanted = 0;
+  for (const column of byImportance) {
+    const full = Math.ceil(Math.max(column.length * digitWidth, column.name.length * digitWidth + arrowWidth)) + cellPadding;
+    const useful = textColumns.includes(column.name) ? usefulTextWidth : usefulWidth;
+    const least = Math.min(full, useful, Math.floor(room / minColumns));
+    // No later column takes the place of one that does not fit, or columns would swap while the page is resized.
+    if ((isExtra(column) ? wanted : needed) + least > room) {
       break;
     }
-    room -= needed;
-    tracks.set(column, `minmax(${Math.floor(needed)}px, ${full}px)`);
+    needed += least;
+    wanted += Math.min(full, comfortableWidth);
+    tracks.set(column, `minmax(${least}px, ${full}px)`);
   }
   return columns.map(column => tracks.get(column));
 }
 
-function rankColumn({ name, isWide }: TableColumnView): number {
-  const rank = mainColumns.indexOf(name);
-  return rank >= 0 ? rank : mainColumns.length + Number(isWide);
+/** The NAME of an Event is such a column. */
+function isExtra({ name, isWide }: TableColumnView): boolean {
+  return isWide && name !== 'NODE';
 }
 
-function measureColumn({ name, length }: TableColumnView, digitWidth: number): number {
-  return Math.ceil(Math.max(length * digitWidth, name.length * digitWidth + arrowWidth)) + cellPadding;
+function rankColumn(column: TableColumnView): number {
+  if (isExtra(column)) {
+    return mainColumns.length + 1;
+  }
+  return mainColumns.includes(column.name) ? mainColumns.indexOf(column.name) : mainColumns.length;
 }

@@ -23,7 +23,12 @@ const heading = createTableHeading({
     grid?.focus();
     host.post(command);
   },
-  leaveFilter: () => grid?.focus(),
+  leaveFilter: isAccepted => {
+    grid?.focus();
+    if (isAccepted) {
+      host.post('move', { step: 'first', isExtending: false });
+    }
+  },
 });
 
 document.getElementById('root')?.append(heading.element, problem.element);
@@ -55,7 +60,7 @@ function focusRows(): void {
 function takeShortcut(event: KeyboardEvent): void {
   const isTyping = event.composedPath()[0] instanceof HTMLInputElement;
   const isPlain = !isTyping && !isCommand(event);
-  if ((isPlain && event.key === '/') || (isCommand(event) && !event.shiftKey && event.key === 'f')) {
+  if ((isPlain && event.key === '/') || (isCommand(event) && !event.shiftKey && event.key.toLowerCase() === 'f')) {
     heading.focusFilter();
   } else if (isPlain && event.key === ':') {
     host.post('chooseKind');

@@ -10,7 +10,7 @@ import type {
   table,
 } from '../../src/protocol/table';
 import { element, icon, setAttributes, setCutText, setText } from '../ui/element';
-import { type Column, Grid } from '../ui/grid';
+import { type Column, Grid, type Viewport } from '../ui/grid';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { fitColumns } from './fitColumns';
@@ -54,8 +54,7 @@ export class TableGrid {
       appearanceOf: ({ problem, isSelected }) => `is-${problem ?? 'fine'}${isSelected ? ' selected' : ''}`,
       isSelected: ({ isSelected }) => isSelected,
       menuOf: row => this.describeMenu(row),
-      onView: ({ top, visibleRows }) =>
-        host.post('viewport', { generation: this.frame.list.generation, top, visibleRows }),
+      onView: viewport => this.sendViewport(viewport),
       onSort: id => host.post('sort', this.frame.columns[Number(id)]?.name ?? ''),
       onOpen: ({ id }) => host.post('open', { row: id }),
       onPress: (row, event) => this.press(row, event),
@@ -92,6 +91,13 @@ export class TableGrid {
 
   focus(): void {
     this.grid.focus();
+  }
+
+  private sendViewport({ top, visibleRows }: Viewport): void {
+    // A grid that was replaced reports that it has shrunk to nothing.
+    if (this.element.isConnected) {
+      this.host.post('viewport', { generation: this.frame.list.generation, top, visibleRows });
+    }
   }
 
   private createColumn(index: number): Column<TableRowView> {
@@ -149,7 +155,7 @@ export class TableGrid {
     const { key, shiftKey } = event;
     const step = steps[key];
     if (isCommand(event)) {
-      const command = shiftKey ? undefined : commandKeys[key];
+      const command = shiftKey ? undefined : commandKeys[key.toLowerCase()];
       if (command) {
         host.post(command);
       }
@@ -184,7 +190,7 @@ const isMac = navigator.userAgent.includes('Macintosh');
 const commandKeys: Readonly<Record<string, 'selectAll' | 'copySelected' | 'deleteSelected' | undefined>> = {
   a: 'selectAll',
   c: 'copySelected',
-  Backspace: isMac ? 'deleteSelected' : undefined,
+  backspace: isMac ? 'deleteSelected' : undefined,
 };
 
 export function isCommand({ ctrlKey, metaKey }: KeyboardEvent | MouseEvent): boolean {

@@ -7,8 +7,8 @@ import { l10n } from '../ui/l10n';
 export interface TableHeadingOptions {
   filter(text: string): void;
   run(command: 'chooseKind' | 'chooseNamespace' | 'retry'): void;
-  /** Called when the keyboard leaves the filter for the rows. */
-  leaveFilter(): void;
+  /** Called when the keyboard leaves the filter for the rows. @param isAccepted False if the user has cleared it with Escape. */
+  leaveFilter(isAccepted: boolean): void;
 }
 
 export interface TableHeading {
@@ -44,7 +44,7 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
       field.value = '';
     }
     sendFilter();
-    options.leaveFilter();
+    options.leaveFilter(event.key !== 'Escape');
   });
   const toggleProblem = (state: ProblemState) => {
     field.value = field.value === `is:${state}` ? '' : `is:${state}`;
@@ -64,7 +64,7 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
       on: { click: () => toggleProblem(state) },
     }),
   }));
-  const selected = element('span', { class: 'muted' });
+  const selected = element('span', { class: 'selected-count muted' });
   const noticeText = element('span');
   const retry = element('button', { class: 'retry', on: { click: () => options.run('retry') } });
   const notice = element('p', { class: 'notice', hidden: true }, icon(icons.information), noticeText, retry);
@@ -95,7 +95,10 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
       sentFilter = text;
       field.value = text;
     },
-    focusFilter: () => field.focus(),
+    focusFilter() {
+      field.focus();
+      field.shadowRoot?.querySelector('input')?.select();
+    },
   };
 }
 

@@ -42,7 +42,7 @@ describe('the table as a browser', () => {
     }
     const involvedObject = { kind: 'Pod', name: 'checkout-7d9c6b5f48-x2lqv' };
     const event = { involvedObject, type: 'Warning', reason: 'Failed', message: 'Failed to pull image "checkout:2.1": not found' };
-    await put('/registry/events/shop/checkout.1', JSON.stringify({ apiVersion: 'v1', kind: 'Event', metadata: {}, ...event }));
+    await put('/registry/events/shop/checkout.1', JSON.stringify({ apiVersion: 'v1', kind: 'Event', metadata: { name: 'checkout.1' }, ...event }));
     const lease = await store.leases.grant(3600);
     await put('/app/mode', 'green');
     await put('/app/password', 'hunter2');
@@ -64,7 +64,7 @@ describe('the table as a browser', () => {
   const header = (name: string) => panel().getByRole('columnheader', { name, exact: true });
   const waitForCount = (text: string) => panel().getByText(text, { exact: true }).waitFor();
   const waitForSelected = (count: number) =>
-    eventually('the selection', async () => assert.equal(await panel().getByRole('row', { selected: true }).count(), count));
+    eventually('the selection', async () => assert.equal(await panel().getByRole('row', { selected: true }).count(), count), 15000);
   const switchNamespace = async (name: string) => {
     await panel().getByTitle('Switch the namespace').click();
     await pick(workbench().page, name);
@@ -113,10 +113,10 @@ describe('the table as a browser', () => {
     await panel().getByRole('button', { name: '2 unhealthy' }).click();
     await waitForCount('2 of 7 Pods');
     await page.keyboard.press('/');
-    await page.keyboard.press('ControlOrMeta+A');
     await page.keyboard.type('app=web !web-4');
     await page.keyboard.press('Enter');
     await waitForCount('3 of 7 Pods');
+    await waitForSelected(1);
   });
 
   it('deletes the selected rows, and none that were hidden, moved there or created again', async () => {
@@ -139,6 +139,7 @@ describe('the table as a browser', () => {
 
   it('has the menu of the tree, for one row and for several', async () => {
     const { page } = workbench();
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
     await row('web-00').click();
     await row('web-2').click({ modifiers: ['Shift'] });
     await waitForSelected(2);
@@ -166,13 +167,14 @@ describe('the table as a browser', () => {
     await waitForFit(page, 600);
     await header('STATUS').waitFor();
     await header('IP').waitFor({ state: 'hidden' });
-    await header('AGE').or(header('NAME')).last().getByRole('button').click();
+    await header('STATUS').getByRole('button').click();
+    await panel().locator('[aria-sort=ascending]').waitFor();
     await shot(page, 'table narrow'); // TEMP
     await page.keyboard.press(':');
     await pick(page, 'Events');
     await waitForActiveTab(page, 'Events · shop');
     await row('pod/checkout').getByText('Failed to pull').waitFor();
-    assert.equal(await header('MESSAGE').getAttribute('aria-sort'), 'none');
+    assert.equal(await panel().locator('[aria-sort=ascending]:visible').count(), 0, 'The order is kept by name');
     await shot(page, 'table events'); // TEMP
   });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
 import { parseLabelSelector } from '../../../src/core/kubernetes/references/selectors';
-import { bytesFromText, latin1FromBytes } from '../../../src/core/base/bytes';
+import { bytesFromText, concatBytes, latin1FromBytes } from '../../../src/core/base/bytes';
 import { leaseText, prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { currentRevision } from '../../../src/core/keyspace/countKeys';
@@ -202,7 +202,7 @@ describe('a live table', function () {
     await open('/registry/secrets/shop/');
     await eventually('plaintext', () => assert.equal(shownRows()[0]?.cells.at(-1), 'plaintext'));
     assert.deepEqual(summarizeRows(table).problems, [{ state: 'plaintext', text: '1 in plaintext' }]);
-    await writer.put(key, bytesFromText(`k8s:enc:aescbc:v1:key1:${'x'.repeat(48)}`));
+    await writer.put(key, concatBytes(bytesFromText('k8s:enc:aescbc:v1:key1:'), seededRandom(1).bytes(96)));
     await eventually('the provider', () => assert.equal(shownRows()[0]?.cells.at(-1), 'aescbc'));
     assert.deepEqual(summarizeRows(table).problems, [{ state: 'unreadable', text: '1 not readable' }]);
   });
