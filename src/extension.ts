@@ -61,7 +61,7 @@ export function activate(context: vscode.ExtensionContext): void {
   };
 
   own(registerConnections({ ...connectionServices, ...services, memory }));
-  own(registerBrowse(services));
+  own(registerBrowse(services, context.workspaceState));
   own(registerValues({ ...services, memory, storageUri }));
   own(registerTasks(services, context.extension.packageJSON.contributes.commands));
   own(registerKeys(services));

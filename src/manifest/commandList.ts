@@ -118,11 +118,6 @@ export const commandList = {
     palette: [hasConnections],
     menus: [keyspace.title('navigation@2', hasConnections)],
   },
-  toggleAutoRefresh: {
-    title: 'Toggle Auto-Refresh',
-    palette: [hasConnections],
-    menus: [keyspace.title('2_refresh@1', hasConnections)],
-  },
   groupByNamespace: {
     title: 'Group by Namespace',
     icon: 'symbol-namespace',

@@ -76,7 +76,6 @@ export const settings = {
   delimiter: 'delimiter',
   pageSize: 'pageSize',
   rowDetails: 'keyspace.rowDetails',
-  autoRefresh: 'keyspace.autoRefresh',
   byNamespace: 'keyspace.byNamespace',
   callTimeoutSeconds: 'callTimeoutSeconds',
   dashboardIntervalSeconds: 'dashboard.intervalSeconds',

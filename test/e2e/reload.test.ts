@@ -18,6 +18,7 @@ import {
 import { panelPage } from './support/panel';
 import { clickRow } from './support/pointer';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
+import { reloadWindow } from './support/reloadWindow';
 import { chooseFromContextMenu, openViewContainer, treeRow } from './support/tree';
 
 const key = '/registry/configmaps/default/kube-root-ca.crt';
@@ -49,15 +50,10 @@ describe('a reload of the window', function () {
   }));
   const panel = () => panelPage(workbench().page);
   const put = (name: string) => store.put(bytesFromText(name), bytesFromText('value'));
-  /** Not the page's own reload, which may come before VS Code has stored what is open. */
   const reload = async () => {
     const { page } = workbench();
-    // The next step can take as long as opening a window.
-    page.setDefaultTimeout(90_000);
     const tabs = await page.locator('.tab').allTextContents();
-    await page.evaluate(() => Object.assign(globalThis, { isOld: true }));
-    await runCommand(page, 'Developer: Reload Window');
-    await page.waitForFunction(() => !('isOld' in globalThis));
+    await reloadWindow(page);
     return tabs;
   };
 

@@ -5,10 +5,13 @@ import type { ObjectDetails } from './objectDetails';
 /** Returns the details as short texts, the most important first: "3d", "Deployment/web". */
 export function detailTexts(details: ObjectDetails, now: number): string[] {
   const { createdAt, owner, isTerminating, encryptedBy, isDecrypted, isCorrupted, status, preview } = details;
+  // Without the usual status, a bad one stands out.
+  const isUsual = status === 'Running' && details.health === 'good';
   return [
     ...(isCorrupted ? [l10n.t('not decodable')] : []),
     ...(encryptedBy === undefined || isDecrypted ? [] : [l10n.t('encrypted'), nameText(encryptedBy)]),
-    ...(status === undefined ? [] : [shortened(status)]),
+    ...(details.isPlaintextSecret ? [l10n.t('plaintext')] : []),
+    ...(status === undefined || isUsual ? [] : [shortened(status)]),
     ...(isTerminating && status !== 'Terminating' ? ['Terminating'] : []),
     ...(details.hasLease ? [l10n.t('lease')] : []),
     ...(preview === undefined ? [] : [shortened(preview)]),

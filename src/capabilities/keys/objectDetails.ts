@@ -27,6 +27,8 @@ export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> 
   readonly isTerminating?: boolean;
   /** The provider that encrypted it. */
   readonly encryptedBy?: string;
+  /** True for a Secret that is stored without encryption. */
+  readonly isPlaintextSecret?: boolean;
   /** True if it was decrypted to read the other details. */
   readonly isDecrypted?: boolean;
   /** True if it cannot be decoded, so that an API server can probably not read it either. */
@@ -64,12 +66,14 @@ export function detailsOfValue(
     typeof metadata.creationTimestamp === 'string' ? Date.parse(metadata.creationTimestamp) : Number.NaN;
   const generation = Number(metadata.generation ?? 0) > 1 ? String(metadata.generation) : undefined;
   const owner = controllerOf(metadata.ownerReferences);
+  const described = describeRegistryKey(key, etcdPrefixes);
   return {
     ...(Number.isFinite(createdAt) && { createdAt }),
     ...(generation !== undefined && { generation }),
     ...(owner !== undefined && { owner }),
     ...(typeof metadata.deletionTimestamp === 'string' && { isTerminating: true }),
-    ...readStatus(describeRegistryKey(key, etcdPrefixes), value),
+    ...(described?.what === 'secret' && { isPlaintextSecret: true }),
+    ...readStatus(described, value),
   };
 }
 
@@ -123,5 +127,9 @@ export async function openDetails(
   }
   const { plaintext, protection } = await atRest.open(target, value, options);
   const details = detailsOfValue(key, plaintext, etcdPrefixes);
-  return protection?.kind === 'opened' ? { ...details, encryptedBy: protection.provider, isDecrypted: true } : details;
+  if (protection?.kind !== 'opened') {
+    return details;
+  }
+  const { isPlaintextSecret: _, ...others } = details ?? {};
+  return { ...others, encryptedBy: protection.provider, isDecrypted: true };
 }

@@ -3,21 +3,19 @@ import { type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
 import { reaches } from '../../core/keyspace/partition';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
-import { exists, type KeyNode, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';
+import { exists, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';
 
 /** Maximum number of pending changes per connection. Beyond it, all levels are listed again instead. */
 const maxWaiting = 32;
 
 export interface ChangeFollowerOptions {
   changed(node: ParentNode): void;
-  /** Called when the value of a key changed that already has a row. */
-  valueChanged(tree: ConnectionTree, parent: ParentNode, row: KeyNode): void;
   logProblem(error: unknown): void;
 }
 
 /**
- * Applies the writes of this window to the loaded levels, one after another for each connection. Unlike the events of a watch, which
- * auto-refresh applies without a request, they are without a revision and can be ranges, so that the counts must be read again.
+ * Applies the writes of this window to the loaded levels, one after another for each connection. Unlike the events of a watch, they
+ * are without a revision and can be ranges, so that the counts must be read again.
  */
 export class ChangeFollower {
   private readonly waiting = new WeakMap<
@@ -61,10 +59,7 @@ export class ChangeFollower {
     const path = directoriesAround(tree, change);
     const directory = path.at(-1) ?? tree.root;
     try {
-      const row = await updatedRow(tree, directory, change);
-      if (row) {
-        this.options.valueChanged(tree, directory, row);
-      } else {
+      if (!(await isOnlyUpdated(tree, directory, change))) {
         if (!change.isByOtherClient) {
           tree.dismiss(change);
         }
@@ -100,18 +95,18 @@ function directoriesAround(tree: ConnectionTree, { key, rangeEnd = nextKey(key) 
   return path;
 }
 
-/** Returns the row of the key if the change only updated its value, which neither adds nor removes a row. */
-async function updatedRow(
+/** Returns true if the change only updated the value of a key, which neither adds nor removes a row. */
+async function isOnlyUpdated(
   tree: ConnectionTree,
   directory: ParentNode,
   { key, rangeEnd }: KeyRange,
-): Promise<KeyNode | undefined> {
+): Promise<boolean> {
   const row = rangeEnd ? undefined : rowOfKey(tree.loadedLevel(directory)?.rows ?? [], key);
   if (row?.kind !== 'key' || !exists(row)) {
-    return undefined;
+    return false;
   }
   const { count } = await tree.reader.range({ key, countOnly: true }, { signal: tree.signal });
-  return count > 0 ? row : undefined;
+  return count > 0;
 }
 
 /**

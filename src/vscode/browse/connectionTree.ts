@@ -34,10 +34,8 @@ export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'i
   pageSize(): number;
   /** The default is {@link maxRowsKept}. */
   readonly maxRowsKept?: number;
-  /** Called after a level was listed or refreshed. */
-  listed?(parent: ParentNode, rows: readonly LevelNode[]): void;
-  /** Called after a further page of a level was listed. */
-  listedMore?(parent: ParentNode, rows: readonly LevelNode[]): void;
+  /** Called after a level or a further page of it was listed. */
+  listed?(): void;
 }
 
 /** Maximum number of rows in all levels. The least recently used levels are removed, and listed again when they are requested. */
@@ -76,6 +74,20 @@ export class ConnectionTree implements Disposable {
 
   get revision(): bigint | undefined {
     return this.options.revision;
+  }
+
+  get pageSize(): number {
+    return this.options.pageSize();
+  }
+
+  /** True if the first level is shown by namespace. */
+  get isGrouped(): boolean {
+    return this.layout?.topRows() !== undefined;
+  }
+
+  /** True if the user can read only parts of the keyspace. */
+  get isLimited(): boolean {
+    return this.options.isLimited?.() ?? false;
   }
 
   dispose(): void {
@@ -147,7 +159,8 @@ export class ConnectionTree implements Disposable {
       fresh = this.adopt(level, rowsOfChildren(level.parent, children, level.rows, this.delimiter, revision));
       extendLevel(level, page, fresh, rest, this.delimiter);
       level.isStale ||= level.hasChangedBeyond;
-      this.options.listedMore?.(level.parent, fresh);
+      level.listedRows = level.rows.filter(exists).length;
+      this.options.listed?.();
     });
     // Only the caller that requested more rows gets the error. Callers that wait for the level still have the existing rows.
     level.loading = attempt.catch(() => undefined);
@@ -158,7 +171,7 @@ export class ConnectionTree implements Disposable {
   }
 
   /**
-   * Lists the keys of a level again, and reads the details only of new rows. If that fails, the level stays as it is.
+   * Lists a level again in the background. If that fails, the level stays as it is.
    * @param reader Wraps that of the tree.
    */
   async reread(level: LoadedLevel, reader = this.reader): Promise<void> {
@@ -183,10 +196,13 @@ export class ConnectionTree implements Disposable {
   /** Marks a row's level and all levels below it as stale, so that they are listed again on the next request. */
   invalidate(parent: ParentNode): void {
     this.dismiss(prefixRange(parent.kind === 'prefix' ? parent.prefix : emptyBytes));
-    this.invalidateWhere(
-      ({ parent: own }) =>
-        parent.kind === 'connection' || (own.kind === 'prefix' && startsWithBytes(own.prefix, parent.prefix)),
-    );
+    for (const level of this.levels.values()) {
+      const own = level.parent;
+      if (parent.kind === 'connection' || (own.kind === 'prefix' && startsWithBytes(own.prefix, parent.prefix))) {
+        level.isStale = true;
+        level.refreshes++;
+      }
+    }
   }
 
   /** Lets the rows of some keys, and the directories above them, leave without a mark: the user has deleted or refreshed them. */
@@ -206,12 +222,6 @@ export class ConnectionTree implements Disposable {
     }
   }
 
-  /** Marks the levels as stale that were listed before a revision. Returns true if there are any. */
-  invalidateOlder(revision: bigint): boolean {
-    // A level that is currently being listed can also turn out to be older.
-    return this.invalidateWhere(level => level.revision < revision || level.loading !== undefined);
-  }
-
   /** Marks only the row's own level as stale. */
   invalidateLevel(parent: ParentNode): void {
     const level = this.loadedLevel(parent);
@@ -222,15 +232,9 @@ export class ConnectionTree implements Disposable {
 
   /** Marks the levels as stale whose prefixes are in a range of keys. */
   invalidateRange(range: Required<KeyRange>): void {
-    this.invalidateWhere(({ parent }) => parent.kind === 'prefix' && isInRange(parent.prefix, range));
-  }
-
-  private invalidateWhere(isOutdated: (level: LoadedLevel) => boolean): boolean {
-    const outdated = [...this.levels.values()].filter(isOutdated);
-    for (const level of outdated) {
-      level.isStale = true;
+    for (const level of this.levels.values()) {
+      level.isStale ||= level.parent.kind === 'prefix' && isInRange(level.parent.prefix, range);
     }
-    return outdated.length > 0;
   }
 
   /** Updates the counts of directories, all at the same revision. Returns the directories whose counts changed. */
@@ -262,6 +266,8 @@ export class ConnectionTree implements Disposable {
       revision: 0n,
       hasChangedBeyond: false,
       loading: undefined,
+      listedRows: 0,
+      refreshes: 0,
     };
     this.levels.delete(id);
     this.levels.set(id, level);
@@ -277,9 +283,8 @@ export class ConnectionTree implements Disposable {
     }
   }
 
-  private async reload(level: LoadedLevel, isKeysOnly = false, reader = this.reader): Promise<void> {
-    const known = new Set(level.rows.filter(exists));
-    const wanted = known.size;
+  private async reload(level: LoadedLevel, isInBackground = false, reader = this.reader): Promise<void> {
+    const wanted = Math.min(level.rows.filter(exists).length, level.listedRows);
     // Before the first call, so that a refresh in the meantime marks the level as stale again.
     level.isStale = false;
     level.hasChangedBeyond = false;
@@ -299,21 +304,15 @@ export class ConnectionTree implements Disposable {
       level.rows = this.adopt(level, rowsOfChildren(level.parent, children, level.rows, this.delimiter, revision));
       level.revision = revision;
       level.next = next;
+      level.listedRows = children.length;
       level.rows = withDeletedRows(level, earlier);
       this.confirm(level);
     } catch (error) {
-      level.isStale ||= !isKeysOnly;
+      level.isStale ||= !isInBackground;
       throw error;
     }
     this.trim(level);
-    if (isKeysOnly) {
-      this.options.listedMore?.(
-        level.parent,
-        level.rows.filter(row => exists(row) && !known.has(row)),
-      );
-    } else {
-      this.options.listed?.(level.parent, level.rows);
-    }
+    this.options.listed?.();
   }
 
   /** Returns true if a row stays after its deletion. A directory stays only for the deleted rows in it. */
@@ -324,7 +323,7 @@ export class ConnectionTree implements Disposable {
   private pageSource(): PageSource {
     const { delimiter, isLimited, readableParts } = this.options;
     const { reader, signal, layout } = this;
-    return { reader, signal, layout, delimiter, limit: this.options.pageSize(), isLimited, readableParts };
+    return { reader, signal, layout, delimiter, limit: this.pageSize, isLimited, readableParts };
   }
 
   /** Makes rows children of a level. The caller adds them to its rows. */

@@ -1,18 +1,47 @@
-/** VS Code forgets that a row is expanded if its parent changes, as when a first key beside `/registry/` makes `/` the top row. */
 import { LRUCache } from 'lru-cache';
-import { nodeId, type PrefixNode } from './treeNode';
+import type { Memory } from '../shared/services';
+import { nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 const maxExpanded = 200;
+const storageKey = 'keyspace.expandedRows';
 
-/** The ids of the rows that are expanded. */
-export const expandedRows = new LRUCache<string, true>({ max: maxExpanded });
+/**
+ * The directories and namespaces that are expanded. VS Code forgets them with a reload of the window, and if their parent changes, as when a
+ * first key beside `/registry/` makes `/` the top row.
+ */
+export class ExpandedRows {
+  private readonly ids = new LRUCache<string, true>({ max: maxExpanded });
 
-/** Remembers a top row as expanded. It stands for a chain of directories, each of which can become a row. */
-export function expandTopRow(node: PrefixNode): void {
-  const { prefix } = node;
-  for (const [index, byte] of prefix.subarray(0, maxExpanded).entries()) {
-    if (byte === prefix.at(-1)) {
-      expandedRows.set(nodeId({ ...node, prefix: prefix.subarray(0, index + 1) }), true);
+  constructor(private readonly memory: Memory) {
+    const saved = memory.get<unknown>(storageKey);
+    for (const id of Array.isArray(saved) ? saved : []) {
+      this.ids.set(String(id), true);
+    }
+  }
+
+  has(node: TreeNode): boolean {
+    return this.ids.has(nodeId(node));
+  }
+
+  set(node: TreeNode, isExpanded: boolean): void {
+    if (node.kind !== 'prefix' && !(node.kind === 'group' && node.scope)) {
+      return;
+    }
+    if (isExpanded) {
+      this.ids.set(nodeId(node), true);
+    } else {
+      this.ids.delete(nodeId(node));
+    }
+    void this.memory.update(storageKey, [...this.ids.rkeys()]);
+  }
+
+  /** Remembers a top row as expanded. It stands for a chain of directories, each of which can become a row. */
+  expandTopRow(node: PrefixNode): void {
+    const { prefix } = node;
+    for (const [index, byte] of prefix.subarray(0, maxExpanded).entries()) {
+      if (byte === prefix.at(-1)) {
+        this.ids.set(nodeId({ ...node, prefix: prefix.subarray(0, index + 1) }), true);
+      }
     }
   }
 }

@@ -3,6 +3,7 @@
  * when rows are expanded, and learns of changes from the `TreePublisher`.
  */
 
+import { getOrCreate } from '../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
@@ -13,11 +14,11 @@ import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';
 import { ConnectionTree, setCount } from './connectionTree';
-import { RowDetails, type RowDetailsOptions } from './rowDetails';
 import {
   type ConnectionNode,
+  type DeletedNode,
   exists,
-  type KeyNode,
+  isFolded,
   type LevelNode,
   type LoadedLevel,
   type LoadMoreNode,
@@ -25,7 +26,10 @@ import {
   type TreeNode,
 } from './treeNode';
 
-export interface KeyspaceModelOptions extends RowDetailsOptions {
+export interface KeyspaceModelOptions {
+  /** Returns the number of rows per page. */
+  pageSize(): number;
+  logProblem(what: string, error: unknown): void;
   delimiterOf(configuration: ConnectionConfiguration): string;
   /** Returns false while nobody can see the rows. */
   isVisible(): boolean;
@@ -34,14 +38,15 @@ export interface KeyspaceModelOptions extends RowDetailsOptions {
 export class KeyspaceModel implements Disposable {
   private readonly disposables = new DisposableStore();
   private readonly changes = this.disposables.add(new Emitter<TreeNode | undefined>());
-  private readonly rowChanges = this.disposables.add(new Emitter<readonly LevelNode[]>());
+  private readonly rowChanges = this.disposables.add(new Emitter<readonly TreeNode[]>());
+  private readonly listings = this.disposables.add(new Emitter<string>());
   private readonly connectionNodes = new Map<string, ConnectionNode>();
   private readonly trees = new Map<string, ConnectionTree>();
   private readonly loadMoreNodes = {
     previous: new WeakMap<LoadedLevel, LoadMoreNode>(),
     next: new WeakMap<LoadedLevel, LoadMoreNode>(),
   };
-  private readonly details: RowDetails;
+  private readonly deletedNodes = new WeakMap<LoadedLevel, DeletedNode>();
   private readonly follower: ChangeFollower;
   private Layout: typeof NamespaceLayout | undefined;
 
@@ -49,15 +54,15 @@ export class KeyspaceModel implements Disposable {
   readonly onDidChange = this.changes.event;
   /** Fires with rows that may have changed, while their children have not. */
   readonly onDidChangeRows = this.rowChanges.event;
+  /** Fires with the id of a connection after one of its levels was listed. */
+  readonly onDidList = this.listings.event;
 
   constructor(
     private readonly connections: Connections,
     private readonly options: KeyspaceModelOptions,
   ) {
-    this.details = new RowDetails(options, rows => this.rowChanges.fire(rows));
     this.follower = new ChangeFollower({
       changed: node => this.changes.fire(node),
-      valueChanged: (tree, parent, row) => this.details.followMore(tree, parent, [row]),
       logProblem: error => options.logProblem('Following a change', error),
     });
     this.disposables.add(connections.onDidChangeList(() => this.followList()));
@@ -187,14 +192,13 @@ export class KeyspaceModel implements Disposable {
     }
     this.closeTree(connectionId);
     const { readable } = connection.source;
-    const tree: ConnectionTree = new ConnectionTree(this.connectionNode(connectionId), connection.source.reader, {
+    const tree = new ConnectionTree(this.connectionNode(connectionId), connection.source.reader, {
       delimiter,
       revision,
       isLimited: () => readable?.knownParts !== undefined,
       readableParts: async options => readable?.parts(options),
       pageSize: () => this.options.pageSize(),
-      listed: (parent, rows) => this.details.followListing(tree, parent, rows),
-      listedMore: (parent, rows) => this.details.followMore(tree, parent, rows),
+      listed: () => this.listings.fire(connectionId),
     });
     tree.layout = this.Layout && new this.Layout(tree);
     this.trees.set(connectionId, tree);
@@ -254,14 +258,16 @@ export class KeyspaceModel implements Disposable {
     return tree?.revision === undefined ? tree : undefined;
   }
 
-  /** Reads the details of rows again whose keys have new values. */
-  readAgain(tree: ConnectionTree, parent: ParentNode, rows: readonly KeyNode[]): void {
-    this.details.followMore(tree, parent, rows);
+  /** Returns the loaded tree of a connection, whichever revision it shows. */
+  shownTree(connectionId: string): ConnectionTree | undefined {
+    return this.trees.get(connectionId);
   }
 
   /** See {@link onDidChangeRows}. */
-  showRows(rows: readonly LevelNode[]): void {
-    this.rowChanges.fire(rows);
+  showRows(rows: readonly TreeNode[]): void {
+    if (rows.length > 0) {
+      this.rowChanges.fire(rows);
+    }
   }
 
   /** See {@link onDidChange}. */
@@ -283,13 +289,26 @@ export class KeyspaceModel implements Disposable {
   }
 
   private rowsOf(level: LoadedLevel): readonly TreeNode[] {
-    const { rows } = level;
+    const rows = this.foldDeleted(level);
     const [before, after] = [this.loadMoreNode(level, 'previous'), this.loadMoreNode(level, 'next')];
     if (before || after) {
       return [before, ...rows, after].filter(row => row !== undefined);
     }
     this.correctCount(level);
     return rows;
+  }
+
+  /** Returns the rows of a level, with one row at the end instead of the folded ones. */
+  private foldDeleted(level: LoadedLevel): readonly TreeNode[] {
+    const { parent, rows } = level;
+    const folded = rows.filter(isFolded);
+    if (folded.length === 0) {
+      return rows;
+    }
+    const create = (): DeletedNode => ({ kind: 'deleted', connectionId: parent.connectionId, parent, rows: [] });
+    const node = getOrCreate(this.deletedNodes, level, create);
+    node.rows = folded;
+    return [...rows.filter(row => !isFolded(row)), node];
   }
 
   /** Corrects the count of a directory if its level is loaded completely, and the count was read earlier. */

@@ -3,15 +3,16 @@ import { getOrCreate } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
-import type { Services } from '../shared/services';
+import type { Memory, Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';
 import { connectionItem, isWritable } from './connectionItem';
+import type { ExpandedRows } from './expandedRows';
 import type { KeyspaceModel } from './keyspaceModel';
 import type { RowTraits } from './levelItem';
 import { LevelRequests } from './levelRequests';
 import type { PlainKeyspaces } from './plainKeyspaces';
 import type { RowDecorations } from './rowDecorations';
-import { type GroupNode, isParentNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
+import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
 import { TreePublisher } from './treePublisher';
 
 const load = () => import('./rows');
@@ -31,9 +32,8 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   private readonly justDisconnected = new Set<string>();
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
-  /** It is loaded before the first directory is drawn. */
-  private rows: Awaited<ReturnType<typeof load>> | undefined;
-
+  /** Their code is loaded before the first directory is drawn. */
+  private expandedRows: ExpandedRows | undefined;
   private decorations: RowDecorations | undefined;
 
   readonly onDidChangeTreeData = this.changes.event;
@@ -42,12 +42,13 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     itemOf: row => this.completeItem(row),
     canShowChildren: row => this.canShowChildren(row),
     redraw: rows => this.changes.fire(rows),
-    decorate: row => this.decorate(row),
+    decorate: row => this.decorations?.update(row),
   });
 
   constructor(
     private readonly model: KeyspaceModel,
-    private readonly services: Pick<Services, 'connections' | 'log' | 'plaintextSecrets' | 'clusterStatus'>,
+    private readonly services: Pick<Services, 'connections' | 'log' | 'clusterStatus'>,
+    private readonly memory: Memory,
     private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
     /** Returns false for a collapsed row, and while the view is hidden. */
     private readonly isOpen: (row: TreeNode) => boolean,
@@ -58,7 +59,6 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     this.disposables.addAll(
       model.onDidChange(node => (node ? void publisher.publishTree(node).catch(logProblem) : this.redraw())),
       model.onDidChangeRows(rows => void publisher.publishRows(rows).catch(logProblem)),
-      services.plaintextSecrets.onDidChange(id => model.show(model.connectionNode(id))),
     );
     this.disposables.add(
       this.connections.onDidChangeState(({ configuration, state }) =>
@@ -74,26 +74,17 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     this.changes.fire(node);
   }
 
-  private canShowChildren(row: TreeNode): boolean {
+  /** See `PublishedTree`. */
+  canShowChildren(row: TreeNode): boolean {
     const parent = this.getParent(row);
     // Listing would connect.
     const isConnected = row.kind === 'group' || this.connections.find(row.connectionId)?.state.kind === 'connected';
     return isConnected && this.isOpen(row) && (!parent || this.canShowChildren(parent));
   }
 
-  private decorate(row: PrefixNode): void {
-    const { rows, connections } = this;
-    const isSecrets = rows?.isDirectoryOfSecrets(row, etcdPrefixesOf(connections, row.connectionId));
-    this.decorations?.update(row, Boolean(isSecrets && this.traitsOf(row.connectionId).plaintextSecrets));
-  }
-
   /** Remembers that a row was expanded or collapsed. */
   setExpanded(node: TreeNode, isExpanded: boolean): void {
-    if (isExpanded) {
-      this.rows?.expandedRows.set(nodeId(node), true);
-    } else {
-      this.rows?.expandedRows.delete(nodeId(node));
-    }
+    this.expandedRows?.set(node, isExpanded);
   }
 
   private get connections(): Services['connections'] {
@@ -118,7 +109,10 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       return [];
     }
     if (node.kind === 'prefix' && this.model.parent(node)?.kind === 'connection') {
-      this.rows?.expandTopRow(node);
+      this.expandedRows?.expandTopRow(node);
+    }
+    if (node.kind === 'deleted') {
+      return [...node.rows];
     }
     if (node.kind === 'group') {
       if (node.scope) {
@@ -158,7 +152,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;
     }
-    if (node.kind === 'prefix' && this.rows?.expandedRows.has(nodeId(node))) {
+    if (this.expandedRows?.has(node)) {
       item.collapsibleState = vscode.TreeItemCollapsibleState.Expanded;
     }
     return item;
@@ -171,8 +165,8 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     if (node.kind === 'connection' && !connection?.configuration.file && !connection?.condition) {
       return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
     }
-    const rows = this.rows ?? (await load());
-    this.rows = rows;
+    const rows = await load();
+    this.expandedRows ??= new rows.ExpandedRows(this.memory);
     this.decorations ??= this.disposables.add(new rows.RowDecorations());
     switch (node.kind) {
       case 'connection':
@@ -180,12 +174,12 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
           ? rows.snapshotItem(node, connection, connections)
           : rows.conditionItem(node, connection as Connection);
       case 'prefix':
-        return rows.prefixItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(connections, node.connectionId));
+        return rows.prefixItem(node, this.traitsOf(node), etcdPrefixesOf(connections, node.connectionId));
       case 'key':
-        return rows.keyItem(node, this.traitsOf(node.connectionId), etcdPrefixesOf(connections, node.connectionId));
+        return rows.keyItem(node, this.traitsOf(node), etcdPrefixesOf(connections, node.connectionId));
       case 'group':
         if (node !== allClusters) {
-          return rows.groupItem(node);
+          return rows.groupItem(node, this.publisher.isExpanded(node));
         }
         this.allClustersRow ??= this.services
           .clusterStatus()
@@ -211,17 +205,14 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     return item;
   }
 
-  private traitsOf(connectionId: string): RowTraits {
-    const connection = this.connections.find(connectionId);
+  private traitsOf(node: TreeNode): RowTraits {
+    const connection = this.connections.find(node.connectionId);
     return {
+      isExpanded: this.publisher.isExpanded(node),
       isWritable: connection !== undefined && isWritable(connection),
       isKine: isKine(connection),
       isLive: connection !== undefined && connection.configuration.file === undefined,
       isFormer: connection?.configuration.file !== undefined || connection?.browsedRevision !== undefined,
-      // The audit is about the current revision.
-      ...(connection?.browsedRevision === undefined && {
-        plaintextSecrets: this.services.plaintextSecrets.get(connectionId),
-      }),
     };
   }
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
+import { Emitter } from '../../core/base/emitter';
 import { contextKeys, views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { setContext } from '../shared/commandRegistry';
@@ -8,7 +9,8 @@ import type { Connection } from '../shared/connections/connection';
 import { FollowedConnections } from '../shared/connections/followedConnections';
 import { connectOnStart } from '../shared/connections/resumeConnection';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
-import type { Services } from '../shared/services';
+import type { Memory, Services } from '../shared/services';
+import { showsRowDetails } from '../shared/settings';
 import { type ConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import type { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceTreeProvider } from './keyspaceTreeProvider';
@@ -77,7 +79,10 @@ export class KeyspaceView extends DisposableOwner {
   private readonly connecting = new Set<string>();
   private readonly provider: KeyspaceTreeProvider;
   /** The rows that were expanded once, and no longer are. */
-  readonly collapsed = new WeakSet<TreeNode>();
+  private readonly collapsed = new WeakSet<TreeNode>();
+  private readonly shownChanges = this.disposables.add(new Emitter<void>());
+  readonly onDidChangeShown = this.shownChanges.event;
+  readonly showsRowDetails = showsRowDetails;
   private lastReveal: Promise<void> = Promise.resolve();
   private lastSelected: readonly TreeNode[] = [];
   /**
@@ -91,6 +96,7 @@ export class KeyspaceView extends DisposableOwner {
   constructor(
     readonly model: KeyspaceModel,
     private readonly services: Services,
+    memory: Memory,
   ) {
     super();
     const { connections } = services;
@@ -105,7 +111,7 @@ export class KeyspaceView extends DisposableOwner {
       }),
     );
     this.provider = this.disposables.add(
-      new KeyspaceTreeProvider(model, services, plain, row => this.view.visible && !this.collapsed.has(row)),
+      new KeyspaceTreeProvider(model, services, memory, plain, row => this.view.visible && !this.collapsed.has(row)),
     );
     this.view = this.disposables.add(
       vscode.window.createTreeView(views.keyspace, {
@@ -125,16 +131,21 @@ export class KeyspaceView extends DisposableOwner {
       }),
       connections.onDidChangeState(connection => this.openConnection(connection)),
       connections.onDidChangeList(() => this.followShown()),
-      this.view.onDidChangeVisibility(() => this.followShown()),
+      this.view.onDidChangeVisibility(() => {
+        this.followShown();
+        this.shownChanges.fire();
+      }),
       this.view.onDidCollapseElement(({ element }) => {
         this.collapsed.add(element);
         this.provider.setExpanded(element, false);
         // Its count may have changed while it was expanded.
-        model.showRows(element.kind === 'prefix' ? [element] : []);
+        model.showRows(element.kind === 'connection' ? [] : [element]);
+        this.shownChanges.fire();
       }),
       this.view.onDidExpandElement(({ element }) => {
         this.collapsed.delete(element);
         this.provider.setExpanded(element, true);
+        this.shownChanges.fire();
       }),
     );
     this.followShown();
@@ -158,11 +169,13 @@ export class KeyspaceView extends DisposableOwner {
     }
   }
 
-  /** The parts of the tree view that auto-refresh and the commands use. */
-  get tree(): Pick<
-    vscode.TreeView<TreeNode>,
-    'selection' | 'onDidChangeSelection' | 'visible' | 'onDidChangeVisibility'
-  > {
+  /** See `LiveTreeOptions`. */
+  showsChildren(row: TreeNode): boolean {
+    return this.provider.canShowChildren(row);
+  }
+
+  /** The parts of the tree view that the commands use. */
+  get tree(): Pick<vscode.TreeView<TreeNode>, 'selection' | 'onDidChangeSelection' | 'visible'> {
     return this.view;
   }
 

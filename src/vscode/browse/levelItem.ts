@@ -7,13 +7,10 @@ import { commands } from '../../manifest/commands';
 import { shortenedKey } from '../../report/keyInput';
 import { atRevision, keysText, numberText, shortened } from '../../report/messageText';
 import { withoutLinks } from '../shared/dialogs/inertText';
-import {
-  appearanceOfDirectory,
-  appearanceOfKey,
-  appearanceOfResource,
-  showsPlaintextSecret,
-} from '../shared/targets/keyAppearance';
+import { appearanceOfDirectory, appearanceOfKey, appearanceOfResource } from '../shared/targets/keyAppearance';
 import { uriFromKey } from '../shared/targets/keyUri';
+import { keyDescription } from './live/ageRows';
+import { describeProblems } from './problemTexts';
 import { directoryUri, keyDecorationUri } from './rowDecorations';
 import { exists, type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
@@ -25,8 +22,8 @@ export interface RowTraits {
   readonly isKine?: boolean;
   /** True for keys of a snapshot or of an earlier revision, which can be restored. */
   readonly isFormer?: boolean;
-  /** How many Secrets the last audit found in plaintext, if it included them. */
-  readonly plaintextSecrets?: number | undefined;
+  /** True if its children are shown. */
+  readonly isExpanded?: boolean;
 }
 
 /** Returns the row of a directory. */
@@ -42,9 +39,9 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon(icon);
   // The number is first, because a narrow view cuts off the end.
-  item.description = [numberText(node.count), ...(note === undefined ? [] : [shortened(node.name)])].join(' · ');
-  const plaintext = isDirectoryOfSecrets(node, etcdPrefixes) ? (traits.plaintextSecrets ?? 0) : 0;
-  const sentences = [keysText(node.count), ...(plaintext > 0 ? [plaintextText(plaintext)] : [])];
+  const counts = [numberText(node.count), ...describeProblems(node, traits.isExpanded)];
+  item.description = [...counts, ...(note === undefined ? [] : [shortened(node.name)])].join(' · ');
+  const sentences = [keysText(node.count), ...describeProblems(node, traits.isExpanded)];
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
   item.contextValue = tokens('prefix', traits, {
@@ -56,29 +53,16 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   return item;
 }
 
-/** Returns true for the row that contains all Secrets. It also shows the namespace if there is only one. */
-export function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode, etcdPrefixes: EtcdPrefixes): boolean {
-  return (
-    !isResource && describeRegistryKey(prefix, etcdPrefixes)?.what === 'secret' && name.split('/').includes('secrets')
-  );
-}
-
-function plaintextText(count: number): string {
-  return count === 1
-    ? l10n.t('The last audit found 1 Secret in plaintext')
-    : l10n.t('The last audit found {0} Secrets in plaintext', numberText(count));
-}
-
 /** Returns the row of a key. Clicking it opens the key. */
 export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
   if (!exists(node)) {
     return deletedItem(node);
   }
   const { note, icon, color } = appearanceOfKey(node.key, etcdPrefixes, node.details);
-  const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
+  const item = new vscode.TreeItem(keyLabel(node), vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon(icon, color === undefined ? undefined : new vscode.ThemeColor(color));
-  const sentences = sentencesOf(node, etcdPrefixes);
+  const sentences = sentencesOf(node);
   item.description = node.description = keyDescription(node);
   const hasDocument = node.key.length <= maxDocumentKey;
   // Without a tooltip, VS Code asks for one when the pointer rests on the row: see `resolveTreeItem`.
@@ -108,6 +92,26 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
   return item;
 }
 
+/** The characters of name and status that fit into a sidebar of the default width, five levels deep. */
+const rowWidth = 28;
+const minNameLength = 11;
+
+/** Returns the name of a key. If its state is bad, the middle is omitted, because VS Code would cut off the state instead. */
+function keyLabel({ name, details }: KeyNode): string {
+  const label = shortened(name);
+  if (!details || !(details.health === 'bad' || details.isCorrupted)) {
+    return label;
+  }
+  const [state = ''] = detailTexts(details, 0);
+  const characters = [...label];
+  const length = Math.max(minNameLength, rowWidth - state.length);
+  if (characters.length <= length) {
+    return label;
+  }
+  // The Pods of a workload differ in their last five characters.
+  return `${characters.slice(0, length - 6).join('')}…${characters.slice(-5).join('')}`;
+}
+
 function deletedItem(node: KeyNode): vscode.TreeItem {
   const name = shortened(node.name);
   const item = new vscode.TreeItem(name, vscode.TreeItemCollapsibleState.None);
@@ -122,27 +126,15 @@ function deletedItem(node: KeyNode): vscode.TreeItem {
   return item;
 }
 
-/** Returns what the row of a key shows beside its name at this moment. */
-export function keyDescription({ details }: KeyNode): string | undefined {
-  return details && detailTexts(details, Date.now()).join(' · ');
-}
-
 /** Returns the tooltip of a key, with what else is known about it. */
 export function keyTooltip(node: KeyNode, etcdPrefixes: EtcdPrefixes, ...notes: readonly string[]): string {
-  return tooltipOf(
-    node.key,
-    appearanceOfKey(node.key, etcdPrefixes).note,
-    ...sentencesOf(node, etcdPrefixes),
-    ...notes,
-  );
+  return tooltipOf(node.key, appearanceOfKey(node.key, etcdPrefixes).note, ...sentencesOf(node), ...notes);
 }
 
-function sentencesOf({ key, details }: KeyNode, etcdPrefixes: EtcdPrefixes): readonly string[] {
+function sentencesOf({ key, details }: KeyNode): readonly string[] {
   return [
     ...(key.length > maxDocumentKey ? [l10n.t('Too long to open: you can copy or delete this key')] : []),
-    ...(showsPlaintextSecret(key, details, etcdPrefixes)
-      ? [l10n.t('Not encrypted at rest: readable by anyone with access to etcd')]
-      : []),
+    ...(details?.isPlaintextSecret ? [l10n.t('Not encrypted at rest: readable by anyone with access to etcd')] : []),
     ...(details ? detailSentences(details, Date.now()) : []),
   ];
 }

@@ -17,9 +17,9 @@ export function rowsOfChildren(
   revision: bigint,
 ): LevelNode[] {
   const known = new Map(before.map(row => [identity(row.kind, bytesOfNode(row)), row]));
-  // Beside Kubernetes' compact_rev_key, the row `/` would cost a click for nothing.
-  const isSlash = children.length === 2 && children.map(({ key }) => keyText(key)).join() === '/,compact_rev_key';
-  const isAlone = parent.kind === 'connection' && (children.length === 1 || isSlash);
+  // Beside Kubernetes' compact_rev_key, the row `/registry` or `/` would cost a click for nothing.
+  const isAlone =
+    parent.kind === 'connection' && children.filter(({ key }) => keyText(key) !== 'compact_rev_key').length === 1;
   const delimiters = delimitersFrom(delimiter);
   return children.map(child => {
     const row = known.get(identity(child.isLeaf ? 'key' : 'prefix', child.key)) ?? newRow(parent, child, delimiters);
@@ -28,6 +28,8 @@ export function rowsOfChildren(
       row.count = child.count;
       row.countedAt = revision;
       row.isAlone = isAlone;
+    } else {
+      row.isFolded = false;
     }
     return row;
   });

@@ -7,9 +7,12 @@ import { errorSentence, errorSummary, failureSentence } from '../../report/error
 import { nameText, numberText, shortened } from '../../report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
+import { describeProblems } from './problemTexts';
+import { directoryUri } from './rowDecorations';
 import {
   type ActionNode,
   type ConnectionNode,
+  type DeletedNode,
   type GroupNode,
   type LoadMoreNode,
   type NoticeNode,
@@ -65,7 +68,7 @@ function isFailed(connectionId: string, { all }: Pick<Connections, 'all'>): bool
 }
 
 /** Returns a row that is not part of the keyspace: an action, a notice, or a row that loads more. */
-export function extraItem(node: ActionNode | NoticeNode | LoadMoreNode): vscode.TreeItem {
+export function extraItem(node: ActionNode | NoticeNode | LoadMoreNode | DeletedNode): vscode.TreeItem {
   const item = new vscode.TreeItem('', vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
   switch (node.kind) {
@@ -75,7 +78,18 @@ export function extraItem(node: ActionNode | NoticeNode | LoadMoreNode): vscode.
       return describeNotice(item, node);
     case 'loadMore':
       return describeLoadMore(item, node);
+    case 'deleted':
+      return describeDeleted(item, node);
   }
+}
+
+function describeDeleted(item: vscode.TreeItem, { rows }: DeletedNode): vscode.TreeItem {
+  item.label = l10n.t('{0} deleted', numberText(rows.length));
+  item.tooltip = l10n.t('Keys that other clients have deleted in the last minute');
+  item.iconPath = new vscode.ThemeIcon('trash', new vscode.ThemeColor('disabledForeground'));
+  item.collapsibleState = vscode.TreeItemCollapsibleState.Collapsed;
+  item.contextValue = 'notice';
+  return item;
 }
 
 function describeAction(item: vscode.TreeItem, { action, parent }: ActionNode): vscode.TreeItem {
@@ -126,24 +140,29 @@ function describeLoadMore(item: vscode.TreeItem, node: LoadMoreNode): vscode.Tre
 }
 
 /** Has no `contextValue`, and so no menu: nothing may take the row for a prefix. */
-function scopeItem(node: GroupNode, scope: Scope): vscode.TreeItem {
+function scopeItem(node: GroupNode, scope: Scope, isExpanded: boolean): vscode.TreeItem {
   const name = shortened(keyText(bytesFromText(scope.name)));
   const [label, icon, tooltip] = {
     namespace: [name, 'symbol-namespace', l10n.t('Namespace {0}', name)],
     clusterWide: [l10n.t('Cluster-Wide'), 'globe', l10n.t('Objects that are in no namespace')],
     others: [l10n.t('Other Keys'), 'symbol-key', l10n.t('Keys that are not objects of this Kubernetes cluster')],
   }[scope.kind] as [string, string, string];
+  const notes = [
+    ...(scope.isGone() ? [l10n.t('deleted, objects are left')] : []),
+    ...describeProblems(node, isExpanded),
+  ];
   return Object.assign(new vscode.TreeItem(label, vscode.TreeItemCollapsibleState.Collapsed), {
     id: nodeId(node),
     iconPath: new vscode.ThemeIcon(icon),
     tooltip,
-    ...(scope.isGone() && { description: l10n.t('deleted, objects are left') }),
+    description: notes.join(' · '),
+    resourceUri: directoryUri(node),
   });
 }
 
-export function groupItem(node: GroupNode): vscode.TreeItem {
+export function groupItem(node: GroupNode, isExpanded = false): vscode.TreeItem {
   if (node.scope) {
-    return scopeItem(node, node.scope);
+    return scopeItem(node, node.scope, isExpanded);
   }
   const item = new vscode.TreeItem(shortened(node.group), vscode.TreeItemCollapsibleState.Expanded);
   return Object.assign(item, { id: nodeId(node), contextValue: 'group', iconPath: new vscode.ThemeIcon('layers') });

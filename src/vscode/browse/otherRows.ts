@@ -90,7 +90,7 @@ function withConnection(error: unknown, connectionId: string): EtcdscopeError {
 }
 
 /**
- * Without auto-refresh, nothing else reports the first key of a cluster, or that a level can be listed after an outage that was too
+ * Lists a level until it has rows: a cluster gets its first key, or an outage ends that was too
  * short for the checks of the connection.
  */
 async function awaitRows(tree: ConnectionTree, { parent, error, isVisible, changed }: LevelWithoutRows): Promise<void> {

@@ -5,17 +5,10 @@ import { isRecord } from '../../core/base/isRecord';
 import { type CommandId, commands } from '../../manifest/commands';
 import { keyScheme, settings } from '../../manifest/ids';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
-import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
 import { registerReport } from '../shared/panels/registerTabs';
-import type { Services } from '../shared/services';
-import {
-  delimiterOf,
-  groupsByNamespace,
-  onDidChangeSettings,
-  pageSize,
-  refreshesItself,
-  showsRowDetails,
-} from '../shared/settings';
+import type { Memory, Services } from '../shared/services';
+import { delimiterOf, groupsByNamespace, onDidChangeSettings, pageSize } from '../shared/settings';
 import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
 import { KeyspaceModel } from './keyspaceModel';
@@ -25,20 +18,18 @@ import { isParentNode, isTreeNode } from './treeNode';
 const load = () => import('.');
 
 /** Registers the keyspace view in the sidebar, and the commands that browse and find keys in it. */
-export function register(services: Services): Disposable {
+export function register(services: Services, memory: Memory): Disposable {
   const { atRest, connections, keyChanges, log } = services;
   const disposables = new DisposableStore();
   const model = disposables.add(
     new KeyspaceModel(connections, {
       delimiterOf,
       pageSize,
-      showsRowDetails,
       logProblem: (what, error) => log.error(what, error),
-      atRest,
       isVisible: (): boolean => view.tree.visible,
     }),
   );
-  const view = disposables.add(new KeyspaceView(model, services));
+  const view = disposables.add(new KeyspaceView(model, services, memory));
   services.selection.targets = () => (view.tree.visible ? view.selection : []);
   services.selection.choose = connectionId => view.choose(connectionId);
   services.selection.focused = async () => (await load()).rowsInFocus(view);
@@ -63,22 +54,11 @@ export function register(services: Services): Disposable {
     connections.onDidChangeState(() => {
       disposables.delete(whenConnecting);
       import('./rows').then(
-        ({ rereadTree }) => disposables.add(rereadTree(view, services)),
-        error => log.error('Listing keys again', error),
+        ({ keepTreesCurrent }) => disposables.add(keepTreesCurrent(view, services)),
+        error => log.error('Keeping the tree current', error),
       );
     }),
   );
-  const followWhenWanted = () => {
-    if (refreshesItself()) {
-      disposables.delete(whenWanted);
-      load().then(
-        part => disposables.add(part.followClusters(view, services)),
-        error => log.error('Auto-refresh', error),
-      );
-    }
-  };
-  const whenWanted = disposables.add(vscode.workspace.onDidChangeConfiguration(followWhenWanted));
-  followWhenWanted();
   const followLayout = async () => {
     const part = groupsByNamespace() ? await load() : undefined;
     model.setLayout(groupsByNamespace() ? part?.NamespaceLayout : undefined);
@@ -87,10 +67,6 @@ export function register(services: Services): Disposable {
   void followLayout();
   const set = (name: string, isOn: boolean) =>
     vscode.workspace.getConfiguration(settings.section).update(name, isOn, vscode.ConfigurationTarget.Global);
-  add(commands.toggleAutoRefresh, async () => {
-    await set(settings.autoRefresh, !refreshesItself());
-    setStatusBarMessage(refreshesItself() ? l10n.t('Auto-refresh is on') : l10n.t('Auto-refresh is off'), 4000);
-  });
   add(commands.groupByNamespace, () => set(settings.byNamespace, true));
   add(commands.showKeysAsStored, () => set(settings.byNamespace, false));
   add(commands.refreshAll, () => model.refreshAll());

@@ -13,7 +13,7 @@ import { findKeyOrPrefix } from '../shared/targets/keyTarget';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceView } from './keyspaceView';
-import { isTreeNode, type TreeNode } from './treeNode';
+import { exists, isTreeNode, type TreeNode } from './treeNode';
 
 /** Returns the selected rows, or else the focused one, which is then selected as well. */
 export async function rowsInFocus(view: KeyspaceView): Promise<readonly TreeNode[]> {
@@ -81,7 +81,8 @@ function rowInPlaceOf(tree: ConnectionTree, row: TreeNode): TreeNode {
       return group.scope?.isGone() ? tree.root : group;
     }
     const parent = tree.parentOf(gone) ?? tree.root;
-    const next = neighbourOf(gone, tree.loadedLevel(parent)?.rows ?? []);
+    const siblings = tree.loadedLevel(parent)?.rows.filter(each => each === gone || exists(each));
+    const next = neighbourOf(gone, siblings ?? []);
     if (next) {
       return next;
     }

@@ -3,13 +3,14 @@ import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../core/base/disposable';
-import { ageText, keysText } from '../../report/messageText';
-import { exists, type KeyNode, nodeId, type PrefixNode, type RowMark } from './treeNode';
+import { durationText, keysText } from '../../report/messageText';
+import { problemTexts } from './problemTexts';
+import { exists, type GroupNode, type KeyNode, nodeId, type PrefixNode, type Problems, type RowMark } from './treeNode';
 
 /** Scheme of the URIs that decorate rows. */
 const scheme = 'etcdscope-row';
 
-type Decorated = RowMark | 'deleted' | 'terminating' | 'corrupted' | 'unhealthy';
+type Decorated = RowMark['kind'] | 'plaintext' | 'deleted' | 'terminating' | 'corrupted' | 'unhealthy';
 
 /** The maximum number of directories that have a decoration. */
 const maxDirectories = 5000;
@@ -22,6 +23,7 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   deleted: () => decoration('D', l10n.t('Deleted'), 'disabledForeground'),
   terminating: () => decoration('T', l10n.t('Terminating'), 'editorWarning.foreground'),
   unhealthy: () => decoration('!', l10n.t('Unhealthy'), 'list.errorForeground'),
+  plaintext: () => decoration('!', l10n.t('Not encrypted at rest'), 'list.warningForeground'),
   corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
 };
 
@@ -40,9 +42,9 @@ export class RowDecorations extends DisposableOwner {
     );
   }
 
-  update(row: PrefixNode, hasPlaintextSecrets: boolean): void {
+  update(row: PrefixNode | GroupNode): void {
     const uri = directoryUri(row);
-    const current = directoryDecoration(row, hasPlaintextSecrets);
+    const current = directoryDecoration(row);
     if (!isDeepStrictEqual(current, this.directories.get(uri.path))) {
       this.directories.set(uri.path, current);
       this.changes.fire(uri);
@@ -60,31 +62,53 @@ function decoration(badge: string, tooltip: string, color: string): vscode.FileD
   return new vscode.FileDecoration(badge, tooltip, new vscode.ThemeColor(color));
 }
 
-export function directoryDecoration(row: PrefixNode, hasPlaintextSecrets: boolean): vscode.FileDecoration | undefined {
-  const { count, drawnCount = count, outdatedSince, mark } = row;
-  if (!exists(row)) {
+/** Returns the worst that is true of a directory or a namespace, with the rest in its tooltip. */
+export function directoryDecoration(row: PrefixNode | GroupNode): vscode.FileDecoration | undefined {
+  if (row.kind === 'prefix' && !exists(row)) {
     return decorations.deleted();
   }
-  if (outdatedSince !== undefined) {
-    return decoration('?', l10n.t('keys read {0}', ageText(outdatedSince)), 'disabledForeground');
-  }
-  if (hasPlaintextSecrets) {
-    return decoration('!', l10n.t('Secrets in plaintext'), 'editorWarning.foreground');
-  }
-  if (count !== drawnCount) {
-    const tooltip = l10n.t('Now {0}. Refresh to update the number.', keysText(count));
-    return new vscode.FileDecoration(count > drawnCount ? '+' : '−', tooltip);
-  }
-  return mark && decorations[mark]();
+  const found = [
+    row.kind === 'prefix' ? ageDecoration(row) : undefined,
+    row.problems && problemDecoration(row.problems),
+    row.kind === 'prefix' ? countDecoration(row) : undefined,
+  ].filter(each => each !== undefined);
+  const [worst] = found;
+  return worst && new vscode.FileDecoration(worst.badge, found.map(({ tooltip }) => tooltip).join(' · '), worst.color);
 }
 
-export function directoryUri(row: PrefixNode): vscode.Uri {
+function ageDecoration({ outdatedSince }: PrefixNode): vscode.FileDecoration | undefined {
+  if (outdatedSince === undefined) {
+    return undefined;
+  }
+  const tooltip = l10n.t('Not current: read {0} ago', durationText(Date.now() - outdatedSince));
+  return decoration('?', tooltip, 'disabledForeground');
+}
+
+/** A badge has at most two characters. */
+function problemDecoration(problems: Problems): vscode.FileDecoration {
+  const count = problems.unhealthy || problems.plaintext;
+  const color = problems.unhealthy > 0 ? 'list.errorForeground' : 'list.warningForeground';
+  return decoration(count > 99 ? '!' : String(count), problemTexts(problems).join(', '), color);
+}
+
+/** Returns what must be added to the count in the row, such as "+3". */
+function countDecoration({ count, drawnCount = count }: PrefixNode): vscode.FileDecoration | undefined {
+  const difference = Math.abs(count - drawnCount);
+  if (difference === 0) {
+    return undefined;
+  }
+  const sign = count > drawnCount ? '+' : '−';
+  const tooltip = l10n.t('Now {0}. Refresh to update the number.', keysText(count));
+  return new vscode.FileDecoration(difference > 9 ? sign : `${sign}${difference}`, tooltip);
+}
+
+export function directoryUri(row: PrefixNode | GroupNode): vscode.Uri {
   return vscode.Uri.from({ scheme, path: `/${nodeId(row)}` });
 }
 
 /** Returns a URI only while the row is decorated, because the decorations of other extensions are not intended for rows. */
 export function keyDecorationUri(row: KeyNode): vscode.Uri | undefined {
-  const decorated = exists(row) ? (row.mark ?? decorationOfObject(row)) : 'deleted';
+  const decorated = exists(row) ? (decorationOfObject(row) ?? row.mark?.kind) : 'deleted';
   return decorated && vscode.Uri.from({ scheme, path: `/${decorated}` });
 }
 
@@ -94,6 +118,9 @@ function decorationOfObject({ details }: KeyNode): Decorated | undefined {
   }
   if (details?.isTerminating) {
     return 'terminating';
+  }
+  if (details?.isPlaintextSecret) {
+    return 'plaintext';
   }
   return details?.health === 'bad' ? 'unhealthy' : undefined;
 }

@@ -2,12 +2,12 @@
 export { AllClustersRow } from './allClustersItem';
 export { connectionTooltip } from './connectionTooltip';
 export { drop } from './drop';
-export { expandedRows, expandTopRow } from './expandedRows';
+export { ExpandedRows } from './expandedRows';
 export { expiryNote } from './expiryNote';
-export { isDirectoryOfSecrets, keyItem, keyTooltip, prefixItem, sortedByLabel } from './levelItem';
+export { keyItem, keyTooltip, prefixItem, sortedByLabel } from './levelItem';
+export { keepTreesCurrent } from './live/keepTreesCurrent';
 export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
 export { rowsOfScope } from './otherRows';
-export { rereadTree } from './rereadTree';
 export { RowDecorations } from './rowDecorations';
 export { snapshotItem } from './snapshotItem';

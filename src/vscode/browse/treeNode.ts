@@ -29,13 +29,31 @@ export interface LoadedLevel {
   /** True if keys beyond the loaded rows have changed since. The next page, at the same revision, is then outdated. */
   hasChangedBeyond: boolean;
   loading: Promise<void> | undefined;
+  /** The number of rows that its listings have returned. Rows that are added later do not make it more pages. */
+  listedRows: number;
+  /** Counts how often the user has refreshed it. Its values are then read again, also those that have not changed. */
+  refreshes: number;
+  /** If nobody can see it: when its rows were last current, in milliseconds since 1970. */
+  seenAt?: number | undefined;
 }
 
 /** VS Code's type for dragged rows of this view: its id, which must be in lower case. */
 export const rowMimeType = 'application/vnd.code.tree.etcdscope.keyspace';
 
-/** The mark that a row shows for a moment after it was added or changed. */
-export type RowMark = 'new' | 'changed';
+/** The mark that a row shows for a moment after it was added or changed, and since when, in milliseconds since 1970. */
+export interface RowMark {
+  readonly kind: 'new' | 'changed';
+  readonly at: number;
+}
+
+/** The objects below a row that need attention, as far as they were read. */
+export interface Problems {
+  readonly unhealthy: number;
+  /** Secrets that are not encrypted at rest. */
+  readonly plaintext: number;
+  /** When the oldest of them was read, in milliseconds since 1970; undefined if all are current. */
+  readonly readAt: number | undefined;
+}
 
 export interface ConnectionNode extends ConnectionTarget {
   readonly kind: 'connection';
@@ -59,7 +77,7 @@ export interface PrefixNode extends ConnectionTarget {
   outdatedSince?: number | undefined;
   /** See {@link KeyNode.deletedAt}. */
   deletedAt?: number | undefined;
-  mark?: RowMark | undefined;
+  problems?: Problems | undefined;
   /** True for the only row of a connection that matters, which is expanded automatically. */
   isAlone: boolean;
   /** True if it is named after its resource, in the tree by namespace. */
@@ -75,6 +93,8 @@ export interface KeyNode extends ConnectionTarget {
   mark?: RowMark | undefined;
   /** When the key was found to be deleted, in milliseconds since 1970. Its row stays for a while, so that the others do not move. */
   deletedAt?: number | undefined;
+  /** True if its deleted row has moved into the {@link DeletedNode} of its level. */
+  isFolded?: boolean;
   /** Details about the object of the key, if they have been read. */
   details?: ObjectDetails | undefined;
   /** The details as they were last drawn. They include an age. */
@@ -89,6 +109,13 @@ export interface LoadMoreNode extends ConnectionTarget {
   /** Number of rows of the level that are shown. */
   readonly shown: number;
   isLoading: boolean;
+}
+
+/** Contains the rows of deleted keys, if there are many. */
+export interface DeletedNode extends ConnectionTarget {
+  readonly kind: 'deleted';
+  readonly parent: ParentNode;
+  rows: readonly KeyNode[];
 }
 
 /** An error below `parent`. Clicking the row tries again. */
@@ -120,6 +147,7 @@ export interface GroupNode {
   readonly connectionId: '';
   readonly group: string;
   readonly scope?: Scope;
+  problems?: Problems | undefined;
 }
 
 /** A part of the tree by namespace. Its keys have no common prefix. */
@@ -137,7 +165,15 @@ export interface Scope {
 /** A row of the keyspace itself. */
 export type LevelNode = PrefixNode | KeyNode;
 export type ParentNode = ConnectionNode | PrefixNode;
-export type TreeNode = ParentNode | KeyNode | LoadMoreNode | ProblemNode | ActionNode | NoticeNode | GroupNode;
+export type TreeNode =
+  | ParentNode
+  | KeyNode
+  | LoadMoreNode
+  | DeletedNode
+  | ProblemNode
+  | ActionNode
+  | NoticeNode
+  | GroupNode;
 
 /** Returns the ID of a row, which is always the same for a row and different for any other row. */
 export function nodeId(node: TreeNode): string {
@@ -152,8 +188,9 @@ export function nodeId(node: TreeNode): string {
       return `${node.connectionId} key ${idOfBytes(node.key)}`;
     case 'loadMore':
       return `${nodeId(node.parent)} ${node.page} ${node.shown}`;
+    case 'deleted':
     case 'problem':
-      return `${nodeId(node.parent)} problem`;
+      return `${nodeId(node.parent)} ${node.kind}`;
     case 'action':
       return `${nodeId(node.parent)} ${node.action}`;
     case 'notice':
@@ -176,6 +213,7 @@ const nodeKinds: ReadonlySet<unknown> = new Set<TreeNode['kind']>([
   'prefix',
   'key',
   'loadMore',
+  'deleted',
   'problem',
   'action',
   'notice',
@@ -191,7 +229,12 @@ export function exists(row: LevelNode): boolean {
   return row.deletedAt === undefined;
 }
 
-/** Returns true if a row can have children. */
+/** Returns true for a row that is shown in the {@link DeletedNode} of its level. */
+export function isFolded(row: LevelNode): row is KeyNode & { readonly isFolded: true } {
+  return row.kind === 'key' && row.isFolded === true;
+}
+
+/** Returns true if a row can have keys below it. */
 export function isParentNode(node: TreeNode): node is ParentNode {
   return node.kind === 'connection' || node.kind === 'prefix';
 }
@@ -211,5 +254,4 @@ export interface TreeLayout {
   groupOf(row: TreeNode): GroupNode | undefined;
   prepareFor(kind: LevelNode['kind'], bytes: Uint8Array): Promise<boolean>;
   changesGroups(range: KeyRange): boolean;
-  ignores(key: Uint8Array): boolean;
 }

@@ -3,11 +3,11 @@
  *
  * Drawing a row again makes VS Code forget every row below it until the window has requested them anew, and a menu then passes no row
  * (microsoft/vscode#144250). So an expanded row is drawn again only if its children are different, and only after they are loaded. Its count
- * can lag, which a decoration shows.
+ * can lag, which a decoration shows, as it does the problems below it.
  */
 
 import { keysText } from '../../report/messageText';
-import { nodeId, type PrefixNode, type TreeNode } from './treeNode';
+import { type GroupNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 /** A `TreeItem`. */
 type Item = object & {
@@ -23,8 +23,8 @@ export interface PublishedTree {
   canShowChildren(row: TreeNode): boolean;
   /** Makes VS Code request the rows, and everything below them. */
   redraw(rows: TreeNode[]): void;
-  /** Updates the badge of a directory, which costs no row its handle. */
-  decorate(row: PrefixNode): void;
+  /** Updates the badge of a directory or a namespace, which costs no row its handle. */
+  decorate(row: PrefixNode | GroupNode): void;
 }
 
 export class TreePublisher {
@@ -40,8 +40,8 @@ export class TreePublisher {
     this.drawnItems.set(row, { ...item });
     if (row.kind === 'prefix') {
       row.drawnCount = row.count;
-      this.tree.decorate(row);
     }
+    this.decorate(row);
   }
 
   /** Records what VS Code receives for the children of a row. */
@@ -75,7 +75,14 @@ export class TreePublisher {
     }
   }
 
-  private isExpanded(row: TreeNode): boolean {
+  private decorate(row: TreeNode): void {
+    if (row.kind === 'prefix' || row.kind === 'group') {
+      this.tree.decorate(row);
+    }
+  }
+
+  /** Returns true if VS Code shows the children of a row. */
+  isExpanded(row: TreeNode): boolean {
     return this.drawnChildren.has(row) && this.tree.canShowChildren(row);
   }
 
@@ -100,9 +107,7 @@ export class TreePublisher {
   private async isItemOutdated(row: TreeNode): Promise<boolean> {
     const item = await this.tree.itemOf(row);
     const drawn = this.drawnItems.get(row);
-    if (row.kind === 'prefix') {
-      this.tree.decorate(row);
-    }
+    this.decorate(row);
     if (drawn === undefined) {
       return false;
     }
@@ -118,7 +123,7 @@ function itemText(item: Item): string {
   return JSON.stringify({ ...item, ...neverCompared, resourceUri: item.resourceUri?.path });
 }
 
-/** The label for screen readers has all that the tooltip says besides the count, such as the result of an audit. */
+/** The label for screen readers has all that the tooltip says besides the count. */
 function withoutCount(item: Item, count: number) {
   const label = item.accessibilityInformation?.label.replace(keysText(count), '') ?? '';
   return { ...item, description: undefined, tooltip: undefined, accessibilityInformation: { label } };

@@ -26,11 +26,6 @@ export function showsRowDetails(): boolean {
   return value(settings.rowDetails) !== false;
 }
 
-/** Returns true if the tree updates automatically when other clients write. */
-export function refreshesItself(): boolean {
-  return value(settings.autoRefresh) === true;
-}
-
 /** Returns true if the tree shows the objects of Kubernetes by namespace. */
 export function groupsByNamespace(): boolean {
   return value(settings.byNamespace) === true;

@@ -93,7 +93,7 @@ describe('proving encryption at rest', () => {
     // The question stays while the user looks something up.
     await panel().getByRole('heading', { name: 'Findings' }).click();
     await enterText(page, '/registry/secrets/');
-    await treeRow(page, 'secrets').and(page.locator('[aria-label*="found 9 Secrets in plaintext"]')).waitFor();
+    await treeRow(page, 'secrets').and(page.locator('[aria-label*="9 in plaintext"]')).waitFor();
     await screenshot('tree with plaintext secrets');
   });
 

@@ -5,7 +5,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { DisposableStore } from '../../../src/core/base/disposable';
 import { openEtcd } from '../../../src/core/etcd';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { rereadTree } from '../../../src/vscode/browse/rereadTree';
+import { keepTreesCurrent } from '../../../src/vscode/browse/live/keepTreesCurrent';
 import { directoryDecoration } from '../../../src/vscode/browse/rowDecorations';
 import { exists } from '../../../src/vscode/browse/treeNode';
 import { Log } from '../../../src/vscode/shared/log';
@@ -44,28 +44,27 @@ describe('the age of a tree', function () {
       isVisible: () => true,
       delimiterOf: () => '/',
       pageSize: () => 100,
-      showsRowDetails: () => false,
       logProblem: () => undefined,
     });
     disposables.add(model);
     const [directory] = await model.children(model.roots()[0] ?? assert.fail());
     assert.ok(directory?.kind === 'prefix');
     const [deleted, kept] = await model.children(directory);
-    const badge = () => directoryDecoration(directory, false)?.tooltip;
-    const shown = disposables.add(new vscode.EventEmitter<vscode.TreeViewVisibilityChangeEvent>());
-    const tree = { visible: true, onDidChangeVisibility: shown.event };
-    disposables.add(rereadTree({ model, tree, collapsed: new WeakSet() }, services));
+    const badge = () => directoryDecoration(directory)?.tooltip;
+    const shown = disposables.add(new vscode.EventEmitter<void>());
+    const view = { model, onDidChangeShown: shown.event, showsChildren: () => true, showsRowDetails: () => false };
+    disposables.add(keepTreesCurrent(view, services));
     const realNow = Date.now;
     let skipped = 0;
     mock.method(Date, 'now', () => realNow() + skipped);
     const showAfterMinute = () => {
       skipped += minute + 1;
-      shown.fire({ visible: true });
+      shown.fire();
     };
 
     await etcd.kill();
     showAfterMinute();
-    await eventually('the age', () => assert.match(badge() ?? '', /^keys read 1 min/));
+    await eventually('the age', () => assert.match(badge() ?? '', /^Not current: read 6\d seconds ago/));
     await etcd.restart();
     showAfterMinute();
     await eventually('a current tree', () => assert.equal(badge(), undefined));

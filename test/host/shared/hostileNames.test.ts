@@ -158,13 +158,12 @@ describe('hostile names', function () {
 
   describe('run no command from what is shown by', () => {
     // Removing the connection or closing it would leave nothing to name. Grouping replaces the row with the focus.
-    // The sample would stay open in later tests, and auto-refresh would stay on.
+    // The sample would stay open in later tests.
     const left: readonly string[] = [
       commands.removeConnection,
       commands.disconnect,
       commands.groupByNamespace,
       commands.openSample,
-      commands.toggleAutoRefresh,
     ];
     const tried = (Object.keys(commandList) as CommandName[])
       .map(name => commands[name])

@@ -19,7 +19,6 @@ class ShownTree {
       isVisible: () => true,
       delimiterOf: () => '/',
       pageSize: () => 100,
-      showsRowDetails: () => false,
       logProblem: () => undefined,
     });
     this.model.onDidChange(() => {

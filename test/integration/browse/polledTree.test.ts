@@ -6,7 +6,7 @@ import type { RangeRequest } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
-import { LevelPoller, pollInterval } from '../../../src/vscode/browse/levelPoller';
+import { LevelPoller, pollInterval } from '../../../src/vscode/browse/live/levelPoller';
 import type { ParentNode, TreeNode } from '../../../src/vscode/browse/treeNode';
 import { TreePublisher } from '../../../src/vscode/browse/treePublisher';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
@@ -60,7 +60,6 @@ describe('a polled tree, far from its cluster', function () {
       isVisible: () => true,
       delimiterOf: () => '/',
       pageSize: () => 100,
-      showsRowDetails: () => false,
       logProblem: (_, error) => assert.ifError(error),
     });
     pods = await directoryAt(model, '/registry', 'pods', 'shop');
@@ -86,7 +85,13 @@ describe('a polled tree, far from its cluster', function () {
     await draw(tree.root);
     model.onDidChange(row => row && void publisher.publishTree(row));
     model.onDidChangeRows(rows => void publisher.publishRows(rows));
-    const poller = new LevelPoller(model, tree, far, assert.ifError);
+    const poller = new LevelPoller({
+      model,
+      tree,
+      store: far,
+      isCountedBelow: () => false,
+      logProblem: assert.ifError,
+    });
     let now = Date.now();
     mock.method(Date, 'now', () => now);
     poll = async () => {

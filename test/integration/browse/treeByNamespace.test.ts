@@ -54,7 +54,6 @@ describe('the tree by namespace', function () {
       isVisible: () => true,
       delimiterOf: () => '/',
       pageSize: () => 1000,
-      showsRowDetails: () => false,
       logProblem: (_, error) => assert.ifError(error),
     });
     model.setLayout(NamespaceLayout);

@@ -75,7 +75,6 @@ describe('the connection to a cluster that is restored or replaced', function ()
       isVisible: () => true,
       delimiterOf: () => '/',
       pageSize: () => 100,
-      showsRowDetails: () => false,
       logProblem: () => undefined,
     });
     tree.onDidChange(() => changes++);

@@ -20,10 +20,14 @@ export class FakeConnections implements Connections {
   connects = 0;
   browsedRevision: bigint | undefined;
 
-  constructor(public keys: KeyspaceReader) {}
+  /** @param opened Replaces the source that has only these keys. */
+  constructor(
+    public keys: KeyspaceReader,
+    private readonly opened?: Source,
+  ) {}
 
   get source(): Source | undefined {
-    return this.state.kind === 'connected' ? readerSource(this.keys, this.configuration) : undefined;
+    return this.state.kind === 'connected' ? (this.opened ?? readerSource(this.keys, this.configuration)) : undefined;
   }
 
   get all(): readonly Connection[] {

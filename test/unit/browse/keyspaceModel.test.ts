@@ -26,7 +26,6 @@ function setUp(keys: readonly (string | Uint8Array)[], options: { pageSize?: num
     isVisible: () => true,
     delimiterOf: () => options.delimiter ?? '/',
     pageSize: () => options.pageSize ?? 100,
-    showsRowDetails: () => false,
     logProblem: (_, error) => problems.push(error),
   });
   const changed: (TreeNode | undefined)[] = [];

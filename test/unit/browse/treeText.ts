@@ -14,6 +14,8 @@ export function rowText(node: TreeNode): string {
       return node.name;
     case 'loadMore':
       return `${node.page} (${node.shown} shown)`;
+    case 'deleted':
+      return `${node.rows.length} deleted`;
     case 'problem':
       return `problem ${node.error.code}`;
     case 'action':

@@ -112,7 +112,7 @@ const loadedOnFirstUse = {
   ],
   'the schema': [
     'src/capabilities/knownRegistries',
-    'src/vscode/browse/readRowDetails',
+    'src/vscode/browse/live/liveLevel',
     'src/vscode/shared/connections/firstChange',
   ],
   'other large packages': [

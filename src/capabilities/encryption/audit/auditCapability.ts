@@ -61,7 +61,7 @@ interface WindowInput {
 
 export type AuditInput = ShapeType<typeof input> & WindowInput;
 
-export type CheckedAudit = AuditedCluster & Pick<AuditedObjects, 'plaintextSecrets'>;
+export type CheckedAudit = AuditedCluster & Pick<AuditedObjects, 'plaintextSecrets' | 'plaintextByNamespace'>;
 
 export const auditCapability: Capability<'keyspace', AuditInput, CheckedAudit, AuditButton> = {
   title: l10n.t('Audit Encryption at Rest'),
@@ -104,7 +104,7 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     },
   });
   const endedAt = new Date();
-  const { report, plaintextSecrets } = audited;
+  const { report, plaintextSecrets, plaintextByNamespace } = audited;
   const [view, clusterId] = await Promise.all([describeAudit(audited, source, signal), readClusterId(source, signal)]);
   return {
     record: {
@@ -128,6 +128,7 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     omitted: rows.omitted,
     outcome: policy && judgePolicy(report, policy, isCorruptedSnapshot(source)),
     plaintextSecrets,
+    plaintextByNamespace,
   };
 }
 

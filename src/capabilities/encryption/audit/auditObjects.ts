@@ -11,6 +11,8 @@ export interface AuditedObjects extends VerdictContext {
   readonly report: AuditReport;
   /** Only those below the usual prefixes, such as `/registry`. Undefined if the audit did not include them. */
   readonly plaintextSecrets: number | undefined;
+  /** Their number in each namespace that has any. */
+  readonly plaintextByNamespace: ReadonlyMap<string, number>;
 }
 
 /**
@@ -27,19 +29,22 @@ export async function auditObjects(
   const context = { isExpected: expectationOf(configuration), hasConfiguration: configuration !== undefined };
   const includesSecrets = prefixes.some(prefix => isOfSecrets(prefix, reader.etcdPrefixes));
   let plaintextSecrets = 0;
+  const plaintextByNamespace = new Map<string, number>();
   const report = await auditEncryption(reader, {
     ...options,
     onObjects: objects => {
       for (const object of objects) {
         if (includesSecrets && object.provider === 'plaintext' && isOfSecrets(object.key, reader.etcdPrefixes)) {
           plaintextSecrets++;
+          const { namespace = '' } = object;
+          plaintextByNamespace.set(namespace, (plaintextByNamespace.get(namespace) ?? 0) + 1);
         }
         rows.add(rowOf(object, context));
       }
     },
   });
   rows.markLabelled(unprovenIn(report));
-  return { ...context, report, plaintextSecrets: includesSecrets ? plaintextSecrets : undefined };
+  return { ...context, report, plaintextSecrets: includesSecrets ? plaintextSecrets : undefined, plaintextByNamespace };
 }
 
 /** Returns the KMS providers by resource of which no value could be decrypted, because their plugin did not respond. */

@@ -68,7 +68,8 @@ async function followSpan(
     silence.refresh();
     const events: WatchEvent[] = [];
     for (const update of updates) {
-      if (update.type === 'reconnecting') {
+      // The watch signs in again, and then finds out whether its token was the reason.
+      if (update.type === 'reconnecting' && !hasCode(update.error, 'auth.tokenExpired')) {
         return { kind: 'lost', error: update.error };
       }
       if ('key' in update) {

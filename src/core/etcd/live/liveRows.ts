@@ -7,7 +7,7 @@
  */
 import type { Disposable } from '../../base/disposable';
 import { Emitter } from '../../base/emitter';
-import { hasCode, isOutage, throwIfAborted } from '../../base/errors';
+import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../../base/errors';
 import { type KeyValue, later, noValue } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -18,7 +18,7 @@ import { pause } from '../abort';
 import type { Watchable } from '../watch/watchKeys';
 import type { WatchEvent } from '../watch/watchUpdate';
 import { followSpans } from './followSpans';
-import { readKeys, type ValueBudget } from './readKeys';
+import { type ListedKeys, readKeys, type ValueBudget } from './readKeys';
 
 export interface LiveRow<Cells> {
   /** The key in the notation of `keyText`. */
@@ -71,11 +71,6 @@ export interface LiveScope {
   readonly maxWatches?: number;
   /** All keys of the spans, if the caller has just listed them. That saves a round trip. */
   readonly listed?: ListedKeys | undefined;
-}
-
-interface ListedKeys {
-  readonly keys: readonly Uint8Array[];
-  readonly revision: bigint;
 }
 
 /** Milliseconds between two polls. A poll that takes long waits `pollFactor` times as long, to spare the member and the link. */
@@ -224,7 +219,7 @@ export class LiveRows<Cells> implements Disposable {
     for (const event of events) {
       const { key, value, modRevision, createRevision, version, lease = 0n } = event;
       const id = keyText(key);
-      // A read can return a value that is newer than its revision.
+      // A walk that a compaction has moved returns values that are newer than its first revision.
       const isNews = modRevision > (this.known.get(id)?.modRevision ?? 0n);
       if (isNews && event.type === 'delete') {
         this.remove(id);
@@ -246,12 +241,12 @@ export class LiveRows<Cells> implements Disposable {
       this.currentRevision = await this.readAllValues(spans, signal);
       return;
     }
-    const { keys, revision } = listed && this.known.size === 0 ? listed : await this.findChangedKeys(spans, signal);
-    for await (const page of readKeys(reader, keys, { wantsValue, signal })) {
+    const changed = listed && this.known.size === 0 ? listed : await this.findChangedKeys(spans, signal);
+    for await (const page of readKeys(reader, changed, { wantsValue, signal })) {
       await this.putPage(page, signal);
     }
     throwIfAborted(signal);
-    this.currentRevision = revision;
+    this.currentRevision = changed.revision;
   }
 
   /** Returns the revision from which to watch: the first one, if a compaction has moved the walk to a later one. */
@@ -273,15 +268,25 @@ export class LiveRows<Cells> implements Disposable {
   private async findChangedKeys(spans: readonly Span[], signal: AbortSignal): Promise<ListedKeys> {
     const { reader, maxRows } = this.options;
     const found = new Set<string>();
-    const keys: Uint8Array[] = [];
+    const runs: Uint8Array[][] = [];
+    let run: Uint8Array[] | undefined;
     let revision: bigint | undefined;
     for await (const page of walkSpans(reader, spans, { signal, keysOnly: true })) {
-      revision ??= page.revision;
+      if (page.moves > 0) {
+        throw new EtcdscopeError('revision.compacted', { revision });
+      }
+      revision = page.revision;
       for (const { key, modRevision } of page.keyValues.slice(0, maxRows - found.size)) {
         const id = keyText(key);
         found.add(id);
-        if (this.known.get(id)?.modRevision !== modRevision) {
-          keys.push(key);
+        if (this.known.get(id)?.modRevision === modRevision) {
+          run = undefined;
+        } else if (run && spans.length === 1) {
+          run.push(key);
+        } else {
+          // Other keys can be between two spans.
+          run = [key];
+          runs.push(run);
         }
       }
       if (page.walked > maxRows) {
@@ -295,7 +300,7 @@ export class LiveRows<Cells> implements Disposable {
         this.remove(id);
       }
     }
-    return { keys, revision: revision ?? 0n };
+    return { runs, revision: revision ?? 0n };
   }
 
   private async putPage(keyValues: readonly KeyValue[], signal: AbortSignal): Promise<void> {

@@ -177,12 +177,6 @@ export class NamespaceLayout implements TreeLayout {
     );
   }
 
-  /** Returns true for a key in a namespace that was never expanded, so that no row depends on it. */
-  ignores(key: Uint8Array): boolean {
-    const namespace = this.namespaceOf(key);
-    return namespace !== undefined && !this.opened.has(namespace);
-  }
-
   private namespaceOf(bytes: Uint8Array): string | undefined {
     const directory = this.listing?.namespaced.find(({ key }) => startsWithBytes(bytes, key));
     return directory && namespaceIn(directory.key, bytes);

@@ -71,7 +71,7 @@ export class Audits implements Disposable {
     if (kept && !this.status.has(connection.id, auditSubject())) {
       this.status.set(connection.id, auditStatus(connection.id, kept));
       if (kept.plaintextSecrets !== undefined) {
-        this.services.plaintextSecrets.set(connection.id, kept.plaintextSecrets);
+        this.services.plaintextSecrets.set(connection.id, { count: kept.plaintextSecrets, at: kept.at });
       }
     }
   }
@@ -141,7 +141,7 @@ export class Audits implements Disposable {
   }
 
   private judged(connectionId: string, answer: AuditAnswer): void {
-    const { report, record, view, plaintextSecrets: found } = answer.result;
+    const { report, record, view, plaintextSecrets: found, plaintextByNamespace } = answer.result;
     // Only the verdict of the answer knows the gaps of the source.
     const { level, sentence } = answer.report.verdict;
     const { plaintextSecrets } = this.services;
@@ -153,10 +153,10 @@ export class Audits implements Disposable {
       at: Date.now(),
       figures: figuresOf(report),
       configurationDigest: record.configuration?.digest,
-      plaintextSecrets: found ?? plaintextSecrets.get(connectionId),
+      plaintextSecrets: found ?? plaintextSecrets.get(connectionId)?.count,
     };
     if (found !== undefined) {
-      plaintextSecrets.set(connectionId, found);
+      plaintextSecrets.set(connectionId, { count: found, byNamespace: plaintextByNamespace, at: kept.at });
     }
     this.status.set(connectionId, auditStatus(connectionId, kept));
     const configuration = this.services.connections.find(connectionId)?.configuration;

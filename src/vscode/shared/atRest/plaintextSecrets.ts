@@ -1,21 +1,30 @@
 import { Emitter } from '../../../core/base/emitter';
 
-/** How many Secrets the last audit of each connection found in plaintext. */
+/** The Secrets that an audit has found in plaintext. */
+export interface PlaintextFindings {
+  readonly count: number;
+  /** Absent for the audit of an earlier window. */
+  readonly byNamespace?: ReadonlyMap<string, number> | undefined;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+}
+
+/** What the last audit of each connection has found. */
 export class PlaintextSecrets {
-  /** It has one number for each connection that the user has audited. */
-  private readonly counts = new Map<string, number>();
+  /** It has one entry for each connection that the user has audited. */
+  private readonly findings = new Map<string, PlaintextFindings>();
   private readonly changes = new Emitter<string>();
 
   /** Fires with the id of a connection. */
   readonly onDidChange = this.changes.event;
 
   /** Returns undefined if no audit of the connection included its Secrets. */
-  get(connectionId: string): number | undefined {
-    return this.counts.get(connectionId);
+  get(connectionId: string): PlaintextFindings | undefined {
+    return this.findings.get(connectionId);
   }
 
-  set(connectionId: string, count: number): void {
-    this.counts.set(connectionId, count);
+  set(connectionId: string, findings: PlaintextFindings): void {
+    this.findings.set(connectionId, findings);
     this.changes.fire(connectionId);
   }
 }

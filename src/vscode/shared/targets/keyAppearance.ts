@@ -89,20 +89,7 @@ export function appearanceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes, det
   if (details?.encryptedBy !== undefined) {
     return { icon: 'lock', note, color: 'descriptionForeground' };
   }
-  return isPlaintextSecret(what, details)
+  return details?.isPlaintextSecret
     ? { icon: 'unlock', note, color: 'editorWarning.foreground' }
     : { icon: iconsOfKeys[what], note };
-}
-
-/** Returns true if the value was read, and is a Secret that is stored without encryption. */
-export function showsPlaintextSecret(
-  key: Uint8Array,
-  details: ObjectDetails | undefined,
-  etcdPrefixes: EtcdPrefixes,
-): boolean {
-  return isPlaintextSecret(describeRegistryKey(key, etcdPrefixes)?.what, details);
-}
-
-function isPlaintextSecret(what: ObjectClass | undefined, details: ObjectDetails | undefined): boolean {
-  return what === 'secret' && details !== undefined && details.encryptedBy === undefined && !details.isCorrupted;
 }

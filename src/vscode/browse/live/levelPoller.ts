@@ -1,19 +1,19 @@
-import { bytesFromText } from '../../core/base/bytes';
-import { getOrCreate } from '../../core/base/collections';
-import { hasCode, isOutage } from '../../core/base/errors';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { bytesFromText } from '../../../core/base/bytes';
+import { getOrCreate } from '../../../core/base/collections';
+import { hasCode, isOutage } from '../../../core/base/errors';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { ConnectionTree } from '../connectionTree';
+import type { KeyspaceModel } from '../keyspaceModel';
+import type { LoadedLevel, PrefixNode } from '../treeNode';
 import { checkLevel } from './checkLevel';
-import type { ConnectionTree } from './connectionTree';
-import type { KeyspaceModel } from './keyspaceModel';
-import type { LoadedLevel } from './treeNode';
 
-/** Milliseconds between two rounds. A change is shown within 10 s, also if listing it takes twenty round trips of 250 ms. */
+/** Milliseconds between two rounds. A new directory is shown within 10 s, also if listing it takes twenty round trips of 250 ms. */
 export const pollInterval = 4000;
 /** The maximum number of levels of a connection that are read at the same time. */
 const maxLevels = 20;
 /** A level pauses this many times as long as the server has worked for it, because etcd counts large directories slowly. */
-const pauseFactor = 30;
+const pauseFactor = 50;
 /** Milliseconds. The time limit of a cluster that did not answer says nothing about its load. */
 const pauseAfterFailure = 30_000;
 /** Of this many measurements, the smallest counts. The others include pauses of this machine and of the link. */
@@ -26,18 +26,22 @@ interface Schedule {
   readonly costs: number[];
 }
 
-/** Reads the keys of one connection's levels again, each as often as its cost for the server permits. */
+interface LevelPollerOptions {
+  readonly model: Pick<KeyspaceModel, 'show' | 'showRows'>;
+  readonly tree: ConnectionTree;
+  readonly store: Pick<EtcdReader, 'range'>;
+  /** See `checkLevel`. */
+  isCountedBelow(directory: PrefixNode): boolean;
+  logProblem(error: unknown): void;
+}
+
+/** Counts the directories of one connection's levels again, each as often as its cost for the server permits. */
 export class LevelPoller {
   private readonly schedules = new WeakMap<LoadedLevel, Schedule>();
   private readonly reading = new Set<LoadedLevel>();
   private readonly roundTrips: number[] = [];
 
-  constructor(
-    private readonly model: Pick<KeyspaceModel, 'show' | 'showRows'>,
-    private readonly tree: ConnectionTree,
-    private readonly store: Pick<EtcdReader, 'range'>,
-    private readonly logProblem: (error: unknown) => void,
-  ) {}
+  constructor(private readonly options: LevelPollerOptions) {}
 
   /** Reads those of some levels that are due, all at the same time. Never rejects. */
   async poll(levels: readonly LoadedLevel[]): Promise<void> {
@@ -58,10 +62,11 @@ export class LevelPoller {
 
   /** The health checks measure the link too, but they can be off, and their connections can lead to a different member. */
   private async measureRoundTrip(): Promise<number> {
+    const { store, tree } = this.options;
     const started = performance.now();
     const request = { key: bytesFromText('health'), countOnly: true };
     // A refusal takes a round trip as well.
-    await this.store.range(request, { signal: this.tree.signal }).catch(() => undefined);
+    await store.range(request, { signal: tree.signal }).catch(() => undefined);
     return addMeasurement(this.roundTrips, performance.now() - started);
   }
 
@@ -71,7 +76,7 @@ export class LevelPoller {
     this.reading.add(level);
     const roundTrip = await measuring;
     let cost = 0;
-    const reader = timedReader(this.tree.reader, milliseconds => {
+    const reader = timedReader(this.options.tree.reader, milliseconds => {
       cost += Math.max(0, milliseconds - roundTrip);
     });
     try {
@@ -80,7 +85,7 @@ export class LevelPoller {
     } catch (error) {
       schedule.dueAt = startedAt + (isOutage(error) && !hasCode(error, 'call.timeout') ? 0 : pauseAfterFailure);
       if (!hasCode(error, 'cancelled') && !isOutage(error)) {
-        this.logProblem(error);
+        this.options.logProblem(error);
       }
     } finally {
       this.reading.delete(level);
@@ -88,10 +93,10 @@ export class LevelPoller {
   }
 
   private async update(level: LoadedLevel, reader: KeyspaceReader): Promise<void> {
-    const { model, tree } = this;
+    const { model, tree, isCountedBelow } = this.options;
     // The first level of the tree by namespace has no rows for the namespaces that are collapsed.
-    const isPartial = level.parent === tree.root && tree.layout?.topRows() !== undefined;
-    if (!isPartial && (await checkLevel(reader, level, { signal: tree.signal }))) {
+    const isPartial = level.parent === tree.root && tree.isGrouped;
+    if (!isPartial && (await checkLevel(reader, level, isCountedBelow, { signal: tree.signal }))) {
       tree.confirm(level);
       model.showRows(level.rows.filter(({ kind }) => kind === 'prefix'));
       return;

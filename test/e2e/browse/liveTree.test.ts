@@ -9,7 +9,8 @@ import { closeAllEditors, waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { dialog } from '../support/messages';
 import { clickRow } from '../support/pointer';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { enterText, pick, quickInput } from '../support/quickInput';
+import { reloadWindow } from '../support/reloadWindow';
 import {
   chooseFromContextMenu,
   chooseFromRowMenu,
@@ -17,6 +18,7 @@ import {
   lostRowAlert,
   openViewContainer,
   treeRow,
+  treeRows,
   treeTexts,
 } from '../support/tree';
 
@@ -42,7 +44,7 @@ describe('a tree that follows what others write', () => {
     await etcd?.stop();
   });
 
-  it('lists its expanded rows again without a watch, which is switched on above the tree', async () => {
+  it('shows a new key, and marks a deleted one until a refresh', async () => {
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
@@ -60,11 +62,10 @@ describe('a tree that follows what others write', () => {
     await treeRow(page, 'late').getByText('deleted').waitFor();
     await chooseFromContextMenu(treeRow(page, 'pods'), 'Refresh');
     await treeRow(page, 'late').waitFor({ state: 'detached' });
-    await runCommand(page, 'etcd: Toggle Auto-Refresh');
   });
 
   it('shows new, changed and deleted keys as they come, and counts them', async () => {
-    const { page, pictures } = workbench();
+    const { page } = workbench();
     await put('/registry/pods/shop/web-1');
     await treeRow(page, 'web-1').waitFor();
     await put('/registry/pods/shop/api-0');
@@ -87,7 +88,6 @@ describe('a tree that follows what others write', () => {
       'secrets 1',
     ];
     await eventually('the counts', async () => assert.deepEqual(await rowTexts(page), texts));
-    await pictures('auto refresh');
   });
 
   it('does not move a row, or open a different key, if its level grows during a click', async () => {
@@ -138,7 +138,7 @@ describe('a tree that follows what others write', () => {
     await somebodyElse.put(bytesFromText('/beside'), bytesFromText('1'));
     await treeRow(page, 'web-3', { level: 6 }).waitFor();
     await somebodyElse.delete(bytesFromText('/beside'));
-    // A watch only updates the levels that have changed, so the top row is combined again by a refresh.
+    // Only the levels that have changed are listed again, so the top row is combined again by a refresh.
     await chooseFromContextMenu(treeRow(page, 'shop', { level: 1 }), 'Refresh');
     await treeRow(page, 'web-3', { level: 5 }).waitFor();
   });
@@ -150,11 +150,48 @@ describe('a tree that follows what others write', () => {
     await treeRow(workbench().page, 'young').getByText('2m').waitFor({ timeout: 60_000 });
   });
 
-  it('is switched off again', async () => {
+  it('shows a crash and a Secret in plaintext in their rows, and in the rows above', async () => {
+    const { page, pictures } = workbench();
+    const key = '/registry/pods/shop/checkout-7d9f8c6b5d-x7k2p';
+    const waiting = { state: { waiting: { reason: 'CrashLoopBackOff' } } };
+    await put(key);
+    await treeRow(page, 'checkout-7d9f8c6b5d-x7k2p').waitFor();
+    const crashed = { ...JSON.parse(objectAt(key)), status: { containerStatuses: [waiting] } };
+    await somebodyElse.put(bytesFromText(key), bytesFromText(JSON.stringify(crashed)));
+    await treeRow(page, 'checko…x7k2p').getByText('CrashLoopBackOff').waitFor();
+    await treeRow(page, 'pods').locator('.monaco-icon-label[aria-label*="1 unhealthy"]').waitFor();
+    await put('/registry/secrets/shop/token');
+    await expandRow(treeRow(page, 'secrets'));
+    await expandRow(treeRows(page).last());
+    await treeRow(page, 'token').getByText('plaintext').waitFor();
+    await clickRow(treeRow(page, 'secrets'));
+    await treeRow(page, 'secrets').getByText('1 in plaintext').waitFor();
+    await pictures('live tree');
+  });
+
+  it('folds many deleted rows into one, which has them', async () => {
     const { page } = workbench();
-    // An open key has a watch, too.
+    for (const name of ['web-1', 'web-2', 'web-3']) {
+      await somebodyElse.delete(bytesFromText(`/registry/pods/shop/${name}`));
+    }
+    const folded = page.getByRole('treeitem', { name: /^\d deleted/ });
+    await folded.waitFor();
+    await treeRow(page, 'web-2').waitFor({ state: 'detached' });
+    await expandRow(folded);
+    await clickRow(treeRow(page, 'web-2'));
+    await waitForActiveTab(page, /^web-2/);
+  });
+
+  it('has the same rows expanded after a reload', async () => {
+    const { page } = workbench();
     await closeAllEditors(page);
-    await runCommand(page, 'etcd: Toggle Auto-Refresh');
+    await reloadWindow(page);
+    await treeRow(page, 'api-0').waitFor();
+    assert.equal(await treeRow(page, 'secrets').getAttribute('aria-expanded'), 'false');
+  });
+
+  it('watches nothing while the rows of keys are collapsed', async () => {
+    await clickRow(treeRow(workbench().page, 'pods'));
     await eventually('the watch to end', async () => assert.equal(await watchersOf(etcd), 0));
   });
 });

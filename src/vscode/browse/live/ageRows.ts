@@ -1,0 +1,42 @@
+import { detailTexts } from '../../../capabilities/keys/objectDetailTexts';
+import type { KeyspaceModel } from '../keyspaceModel';
+import type { KeyNode, LevelNode, LoadedLevel } from '../treeNode';
+
+/** Milliseconds for which a deleted row stays. */
+const deletedRowTime = 60_000;
+/** Milliseconds for which a deleted row keeps its place, so that the rows below it do not move at once. */
+const unfoldedTime = 3000;
+/** From so many deleted rows on, they are one row. */
+const minFoldedRows = 3;
+const markTime = 3000;
+
+/** Returns what the row of a key shows beside its name at this moment. */
+export function keyDescription({ details }: KeyNode): string | undefined {
+  return details && detailTexts(details, Date.now()).join(' · ');
+}
+
+/** Updates what changes with time alone: ages, marks and deleted rows. That also happens in a file and in an outage. */
+export function ageRows(model: Pick<KeyspaceModel, 'show' | 'showRows'>, level: LoadedLevel): void {
+  const now = Date.now();
+  const isDeletedFor = ({ deletedAt }: LevelNode, time: number) => deletedAt !== undefined && now - deletedAt >= time;
+  const rows = level.rows.filter(row => !isDeletedFor(row, deletedRowTime));
+  const keyRows = rows.filter(row => row.kind === 'key');
+  const foldable = keyRows.filter(row => isDeletedFor(row, unfoldedTime));
+  const isFolding = foldable.length >= minFoldedRows || foldable.some(({ isFolded }) => isFolded);
+  const folded = isFolding ? foldable.filter(({ isFolded }) => !isFolded) : [];
+  for (const row of folded) {
+    row.isFolded = true;
+  }
+  const unmarked = keyRows.filter(({ mark }) => mark && now - mark.at >= markTime);
+  for (const row of unmarked) {
+    row.mark = undefined;
+  }
+  if (rows.length < level.rows.length || folded.length > 0) {
+    level.rows = rows;
+    model.show(level.parent);
+    return;
+  }
+  const older = keyRows.filter(row => row.description && row.description !== keyDescription(row));
+  const withOldProblems = rows.filter(row => row.kind === 'prefix' && row.problems?.readAt !== undefined);
+  model.showRows([...new Set([...unmarked, ...older, ...withOldProblems])]);
+}

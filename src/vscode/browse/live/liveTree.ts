@@ -1,0 +1,267 @@
+/**
+ * Keeps the visible rows of one connection current. Keys are watched (`LiveLevel`). A watch has no depth, and would receive every value
+ * below a directory, so directories are counted instead (`LevelPoller`). Nothing is read for a level that nobody can see.
+ */
+import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import type { Disposable } from '../../../core/base/disposable';
+import { isEtcdscopeError, isOutage } from '../../../core/base/errors';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import type { Freshness } from '../../../core/etcd/live/liveRows';
+import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
+import { hasPage } from '../adjacentPages';
+import type { ConnectionTree } from '../connectionTree';
+import type { KeyspaceModel } from '../keyspaceModel';
+import { exists, type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, type TreeNode } from '../treeNode';
+import { ageRows } from './ageRows';
+import { countProblems } from './countProblems';
+import { LevelPoller } from './levelPoller';
+import type { LiveLevel } from './liveLevel';
+
+export interface LiveTreeOptions {
+  /** Absent for a file and for an earlier revision. */
+  readonly store: EtcdReader | undefined;
+  readonly atRest?: Pick<AtRestValues, 'open'> | undefined;
+  /** Returns true if the view is visible, and neither the row nor one above it is collapsed. */
+  showsChildren(row: TreeNode): boolean;
+  /** Returns false if no value may be read. Keys are then polled together with the directories. */
+  showsRowDetails(): boolean;
+  /** Returns true while the cluster is known not to answer. */
+  isCutOff(): boolean;
+  /** Returns what the last audit has found. */
+  plaintextFindings(): PlaintextFindings | undefined;
+  logProblem(error: unknown): void;
+}
+
+/** Each watch is a stream, and proxies permit as few as 100 for a connection. */
+const maxWatchesOfTree = 32;
+const maxWatchesOfLevel = 8;
+/** Milliseconds between two updates of a level, for each of its rows: VS Code sends all of them to its window if one is added. */
+const drawingTimePerRow = 2;
+const minDrawingPause = 200;
+const maxDrawingPause = 4000;
+/** Milliseconds after which a directory shows that its keys, or its counts, are old. */
+const maxKeyAge = 10_000;
+const maxCountAge = 30_000;
+
+export class LiveTree implements Disposable {
+  private readonly liveLevels = new WeakMap<LoadedLevel, LiveLevel>();
+  /** The levels that can be seen, each after the one above it. */
+  private shown: readonly LoadedLevel[] = [];
+  private readonly timers = new Map<LoadedLevel, NodeJS.Timeout>();
+  private readonly drawnAt = new WeakMap<LoadedLevel, number>();
+  private readonly loggedProblems = new Set<unknown>();
+  private readonly poller: LevelPoller | undefined;
+  private LiveLevel: typeof LiveLevel | undefined;
+  private loading: Promise<void> | undefined;
+
+  constructor(
+    private readonly model: Pick<KeyspaceModel, 'show' | 'showRows'>,
+    private readonly tree: ConnectionTree,
+    private readonly options: LiveTreeOptions,
+  ) {
+    const { store, logProblem } = options;
+    const isCountedBelow = (directory: PrefixNode) => this.isCountedBelow(directory);
+    this.poller = store && new LevelPoller({ model, tree, store, isCountedBelow, logProblem });
+    tree.signal.addEventListener('abort', () => this.dispose(), { once: true });
+  }
+
+  dispose(): void {
+    this.show([]);
+  }
+
+  /** Follows the levels that can be seen now, and pauses the others. Call it after a listing, and when a row was expanded or collapsed. */
+  update(): void {
+    this.show(this.tree.signal.aborted ? [] : this.findShownLevels(this.tree.root));
+    let watchesLeft = maxWatchesOfTree;
+    for (const level of this.shown) {
+      const live = this.prepare(level);
+      if (live && !level.isStale) {
+        watchesLeft -= live.follow(Math.min(watchesLeft, maxWatchesOfLevel));
+        this.schedule(level);
+      }
+    }
+    this.summarize();
+  }
+
+  /**
+   * Counts the directories that are due, and updates what changes with time alone. Never rejects.
+   * @param minAge Levels that were read less than so many milliseconds ago are skipped.
+   */
+  async poll(minAge = 0): Promise<void> {
+    this.update();
+    if (!this.options.isCutOff()) {
+      const counted = this.shown.filter(level => !this.liveLevels.get(level)?.coversLevel);
+      await this.poller?.poll(counted.filter(({ readAt = 0 }) => Date.now() - readAt >= minAge));
+    }
+    // Rows that leave and rows that arrive are then drawn together.
+    for (const level of this.shown) {
+      ageRows(this.model, level);
+    }
+    this.summarize();
+  }
+
+  /** Reads the keys that are not watched at once, after a write of this window. */
+  pollKeys(): void {
+    for (const level of this.shown) {
+      this.liveLevels.get(level)?.pollNow();
+    }
+  }
+
+  private show(levels: readonly LoadedLevel[]): void {
+    const stillShown = new Set(levels);
+    for (const level of this.shown.filter(each => !stillShown.has(each))) {
+      level.seenAt = this.findAge(level).readAt;
+      this.liveLevels.get(level)?.pause();
+      clearTimeout(this.timers.get(level));
+      this.timers.delete(level);
+    }
+    for (const level of levels) {
+      level.seenAt = undefined;
+    }
+    this.shown = levels;
+  }
+
+  private findShownLevels(parent: ParentNode): readonly LoadedLevel[] {
+    const level = this.tree.loadedLevel(parent);
+    if (level?.readAt === undefined || !this.options.showsChildren(parent)) {
+      return [];
+    }
+    return [level, ...level.rows.flatMap(row => (row.kind === 'prefix' ? this.findShownLevels(row) : []))];
+  }
+
+  /** Returns what follows the keys of a level; undefined if it has none, or while the code for that is loading. */
+  private prepare(level: LoadedLevel): LiveLevel | undefined {
+    const { store, atRest, showsRowDetails } = this.options;
+    const keyRows = level.rows.filter(row => row.kind === 'key');
+    const isWanted = showsRowDetails() && keyRows.length > 0;
+    const known = this.liveLevels.get(level);
+    if (isWanted && known?.refreshes === level.refreshes) {
+      return known;
+    }
+    known?.dispose();
+    this.liveLevels.delete(level);
+    if (!isWanted) {
+      this.removeDetails(keyRows);
+      return undefined;
+    }
+    if (!this.LiveLevel) {
+      this.loading ??= this.load().catch(error => this.options.logProblem(error));
+      return undefined;
+    }
+    const live = new this.LiveLevel(this.tree, level, { store, atRest, changed: () => this.schedule(level) });
+    this.liveLevels.set(level, live);
+    return live;
+  }
+
+  private async load(): Promise<void> {
+    this.LiveLevel = (await import('./liveLevel')).LiveLevel;
+    this.update();
+  }
+
+  private removeDetails(rows: readonly KeyNode[]): void {
+    const described = rows.filter(({ details }) => details !== undefined);
+    for (const row of described) {
+      row.details = undefined;
+    }
+    this.model.showRows(described);
+  }
+
+  private schedule(level: LoadedLevel): void {
+    if (this.timers.has(level) || !this.shown.includes(level)) {
+      return;
+    }
+    const pause = Math.min(maxDrawingPause, Math.max(minDrawingPause, level.rows.length * drawingTimePerRow));
+    const delay = (this.drawnAt.get(level) ?? Number.NEGATIVE_INFINITY) + pause - performance.now();
+    this.timers.set(
+      level,
+      setTimeout(() => this.draw(level), Math.max(0, delay)),
+    );
+  }
+
+  private draw(level: LoadedLevel): void {
+    this.timers.delete(level);
+    const live = this.liveLevels.get(level);
+    if (!live || level.isStale) {
+      return;
+    }
+    if (level.loading !== undefined) {
+      // The listing would replace what is changed here.
+      const again = () => this.schedule(level);
+      level.loading.then(again, again);
+      return;
+    }
+    const { rows, hasOtherKeys } = live.updateRows();
+    if (rows.length > 0 || hasOtherKeys) {
+      this.drawnAt.set(level, performance.now());
+    }
+    this.summarize();
+    if (hasOtherKeys) {
+      this.model.show(level.parent);
+    } else {
+      this.model.showRows(rows);
+    }
+    if (live.needsListing) {
+      void this.poller?.poll([level]);
+    }
+    this.logProblemOnce(live.freshness);
+  }
+
+  private logProblemOnce(freshness: Freshness): void {
+    if (freshness.kind !== 'stale' || freshness.error === undefined || isOutage(freshness.error)) {
+      return;
+    }
+    const code = isEtcdscopeError(freshness.error) ? freshness.error.code : 'unexpected';
+    if (!this.loggedProblems.has(code)) {
+      this.loggedProblems.add(code);
+      this.options.logProblem(freshness.error);
+    }
+  }
+
+  /** Updates what directories say about the rows below them: their number, their age and their problems. */
+  private summarize(): void {
+    const directories: PrefixNode[] = [];
+    for (const level of this.shown.toReversed()) {
+      const { parent, rows } = level;
+      if (parent.kind === 'prefix') {
+        const { readAt, isOld } = this.findAge(level);
+        parent.outdatedSince = isOld ? readAt : undefined;
+        if (this.isCountedBelow(parent)) {
+          parent.count = rows.filter(exists).reduce((sum, row) => sum + (row.kind === 'prefix' ? row.count : 1), 0);
+        }
+        directories.push(parent);
+      }
+    }
+    const changed = countProblems(this.tree, this.options.plaintextFindings());
+    this.model.showRows([...new Set([...directories, ...changed])]);
+  }
+
+  private isCountedBelow(directory: PrefixNode): boolean {
+    const level = this.tree.loadedLevel(directory);
+    if (!level || !this.shown.includes(level) || level.isStale || level.loading !== undefined) {
+      return false;
+    }
+    const isComplete = !hasPage(level, 'previous') && !hasPage(level, 'next');
+    return isComplete && !this.findAge(level).isOld && !this.liveLevels.get(level)?.needsListing;
+  }
+
+  /** Returns when the oldest part of a level was last known to be current, and whether that is too long ago. */
+  private findAge(level: LoadedLevel): { readonly readAt: number; readonly isOld: boolean } {
+    const now = Date.now();
+    if (!this.options.store) {
+      return { readAt: now, isOld: false };
+    }
+    const live = this.liveLevels.get(level);
+    const listedAt = level.readAt ?? 0;
+    const countedAt = live?.coversLevel ? now : listedAt;
+    const freshness = live?.freshness ?? { kind: 'live' };
+    let keysReadAt = now;
+    if (freshness.kind === 'polled' || freshness.kind === 'stale') {
+      keysReadAt = freshness.readAt ?? listedAt;
+    } else if (freshness.kind === 'reading') {
+      keysReadAt = listedAt;
+    }
+    const hasFailed = freshness.kind === 'stale' && freshness.error !== undefined;
+    const isOld = hasFailed || now - keysReadAt > maxKeyAge || now - countedAt > maxCountAge;
+    return { readAt: Math.min(countedAt, keysReadAt), isOld };
+  }
+}

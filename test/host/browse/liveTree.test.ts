@@ -1,0 +1,61 @@
+/** When the tree follows the clusters, and when it does not. What its rows show then: test/integration/browse. */
+
+import assert from 'node:assert/strict';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { commands } from '../../../src/manifest/commands';
+import { views } from '../../../src/manifest/ids';
+import { prefixItem } from '../../../src/vscode/browse/levelItem';
+import type { PrefixNode } from '../../../src/vscode/browse/treeNode';
+import { watchersOf } from '../../support/etcd/watchers';
+import { eventually } from '../../support/eventually';
+import { startTestCluster, type TestCluster } from '../testCluster';
+
+describe('the live tree', function () {
+  this.timeout(60_000);
+  let cluster: TestCluster;
+
+  const untilWatches = (count: number) =>
+    eventually(`${count} watches`, async () => assert.equal(await watchersOf(cluster.etcd), count));
+
+  before(async () => {
+    cluster = await startTestCluster();
+    await cluster.store.put(bytesFromText('/registry/pods/default/web'), bytesFromText(''));
+    await vscode.commands.executeCommand(`${views.keyspace}.focus`);
+    const key = bytesFromText('/registry/pods/default/web');
+    await vscode.commands.executeCommand(commands.revealInTree, { connectionId: 'frozen', key });
+  });
+  after(() => cluster?.stop());
+
+  it('watches the keys that are shown, and nothing while the view is hidden', async () => {
+    await eventually('a watch', async () => assert.notEqual(await watchersOf(cluster.etcd), 0));
+    await vscode.commands.executeCommand('workbench.view.explorer');
+    await untilWatches(0);
+    await vscode.commands.executeCommand(`${views.keyspace}.focus`);
+    await eventually('a watch', async () => assert.notEqual(await watchersOf(cluster.etcd), 0));
+  });
+
+  it('gives a directory an icon that a decoration does not remove', () => {
+    const prefix = bytesFromText('/registry/pods/');
+    const row: PrefixNode = {
+      kind: 'prefix',
+      connectionId: 'writable',
+      prefix,
+      name: 'pods',
+      count: 1,
+      isAlone: false,
+    };
+    const { iconPath, resourceUri } = prefixItem(row, { isWritable: true, isLive: true }, registryPrefixes);
+    assert.ok(resourceUri && iconPath instanceof vscode.ThemeIcon);
+    // VS Code leaves these two to the file icon theme for a row with a `resourceUri`, and the default one has no folder.
+    assert.ok(![vscode.ThemeIcon.Folder.id, vscode.ThemeIcon.File.id].includes(iconPath.id));
+  });
+
+  it('lets go of a cluster that is disconnected', async () => {
+    for (const connectionId of ['frozen', 'writable', 'production']) {
+      await vscode.commands.executeCommand(commands.disconnect, { connectionId });
+    }
+    await untilWatches(0);
+  });
+});
