@@ -44,13 +44,14 @@ export function drawDetails(
       // Away from the others, so that nobody hits it instead of one of them.
       isWritable && element('span', { class: 'details-danger' }, keyButton('delete')),
     ),
-    ...drawChanges(details),
+    element('p', { class: 'details-summary', text: details.summary, hidden: details.summary === '' }),
+    ...drawFields(details),
   ];
 }
 
-function drawChanges({ summary, fields, omitted }: DetailsView): readonly HTMLElement[] {
+function drawFields({ fields, omitted }: DetailsView): readonly HTMLElement[] {
   if (fields.length === 0) {
-    return summary === '' ? [] : [element('p', { class: 'details-summary', text: summary })];
+    return [];
   }
   return [
     element(

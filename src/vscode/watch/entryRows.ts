@@ -3,7 +3,7 @@ import { hasCode } from '../../core/base/errors';
 import type { DescribedChange } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventView, RowView } from '../../protocol/watch';
-import { changeWords, unreadText, writerWords } from '../../report/changeWords';
+import { unreadText, writerWords } from '../../report/changeWords';
 import { millisecondsText, numberText, numberTexts, textLanguage } from '../../report/messageText';
 import {
   type DescribeTools,
@@ -15,6 +15,7 @@ import {
   withBefore,
 } from './describeEntry';
 import type { EarlierTimes } from './earlierTimes';
+import { entryWords } from './entryWords';
 import { type EventEntry, isAboutLease, isBreak, type ListEntry, type Mark, nameOfKey } from './listEntry';
 
 export interface RowTools extends DescribeTools {
@@ -133,7 +134,7 @@ export class EntryRows {
         const whole = complete[index];
         const words = whole
           ? this.wordsOf(
-              entry,
+              whole,
               await describeOpened(whole, tools, maxFields, this.etcdPrefixes, { budget }),
               isAboutLease(entry, this.etcdPrefixes) ? await tools.leaseWords?.(entry) : undefined,
             )
@@ -166,7 +167,7 @@ export class EntryRows {
 
   private wordsOf(entry: EventEntry, described: DescribedChange | undefined, lease?: string): Words {
     const isOnlyLease = lease !== undefined && described?.change.what === 'same';
-    const change = described ? changeWords(described, true) : l10n.t('the values are no longer known');
+    const change = entryWords(entry, described, this.etcdPrefixes, true);
     return {
       words: [isOnlyLease ? '' : change, lease].filter(Boolean).join(' · '),
       by: writerWords(originOf(entry, described, this.tools)),

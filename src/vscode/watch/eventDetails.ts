@@ -1,13 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
-import type { DescribedChange, FieldChange } from '../../core/kubernetes/diff';
+import type { FieldChange } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DetailsView, FieldView } from '../../protocol/watch';
-import { changeWords, placeText, unreadText, writerFacts } from '../../report/changeWords';
+import { placeText, unreadText, writerFacts } from '../../report/changeWords';
 import { bytesText, textLanguage } from '../../report/messageText';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
+import { contentWords, entryWords } from './entryWords';
 import type { EventEntry } from './listEntry';
 
 /** The maximum number of fields that the details list. */
@@ -28,9 +29,9 @@ export async function eventDetails(
   const described = await describeOpened(entry, tools, maxFields, etcdPrefixes);
   const { change } = described ?? {};
   const fields = change?.what === 'fields' ? change.fields : [];
-  let summary = '';
+  let summary = contentWords(entry, etcdPrefixes) ?? '';
   if (fields.length === 0) {
-    summary = whole ? summaryOf(described) : unreadText();
+    summary = whole ? entryWords(entry, described, etcdPrefixes) : unreadText();
   }
   return {
     key: keyText(entry.key.subarray(0, maxKeyBytes)),
@@ -50,10 +51,6 @@ function fieldView(field: FieldChange): FieldView {
     ...(before !== undefined && { before: short(before) }),
     ...(after !== undefined && { after: short(after) }),
   };
-}
-
-function summaryOf(described: DescribedChange | undefined): string {
-  return described ? changeWords(described) : l10n.t('the values are no longer known');
 }
 
 function factsOf(entry: EventEntry): DetailsView['facts'] {

@@ -3,9 +3,9 @@ import { batchesOf } from '../../core/base/collections';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { changeWords } from '../../report/changeWords';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
+import { entryWords } from './entryWords';
 import { type EventEntry, nameOfKey } from './listEntry';
 
 /** The maximum number of fields that a line names. */
@@ -69,7 +69,7 @@ function exported(
     ...(change !== 'deleted' && { createRevision: String(createRevision), version: String(version), size }),
     ...(lease !== 0n && { lease: lease.toString(16) }),
     ...exportedOrigin(originOf(entry, described, tools)),
-    ...(described && { changed: changeWords(described) }),
+    ...(described && { changed: entryWords(entry, described, etcdPrefixes) }),
   };
 }
 

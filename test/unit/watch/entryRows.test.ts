@@ -61,10 +61,50 @@ describe('the rows of a watch', () => {
         'Deployment deleted',
         'written without changes',
         'on → off',
-        '',
+        'value: text',
         'line 2 "b: 2" → "b: 3"',
       ],
     );
+  });
+
+  it('show the value of a created or deleted key if its row in the tree does', () => {
+    assert.deepEqual(
+      wordsOf(
+        entry('/app/config/new', undefined, '{"a":1}'),
+        entry('/app/config/new', '{"a":1}', undefined),
+        entry('/app/db/password', undefined, 'hunter2'),
+        entry('/app/db/url', 'postgres://app:hunter2@db/app', undefined),
+        entry('/app/long', undefined, 'word '.repeat(100)),
+        entry('/registry/secrets/shop/db', undefined, 'hunter2'),
+      ),
+      ['value: {"a":1}', 'last value: {"a":1}', '', '', '', ''],
+    );
+  });
+
+  it('show the reason and the message of an Event, without credentials', async () => {
+    const key = '/registry/events/shop/web.1';
+    const event = (message: string, count = 1) =>
+      JSON.stringify({ apiVersion: 'v1', kind: 'Event', reason: 'Failed', message, count });
+    const repeated = entry(key, event('No such image'), event('No such image', 2));
+    const [created, updated, withPassword] = wordsOf(
+      entry(key, undefined, event('No such\nimage')),
+      repeated,
+      entry(key, undefined, event('Cannot reach postgres://app:hunter2@db/app')),
+    );
+    assert.equal(created, 'Failed: No such image');
+    assert.equal(updated, 'Failed: No such image · count 1 → 2');
+    assert.match(withPassword ?? '', /^Failed: Cannot reach (?!.*hunter2)/);
+    assert.equal((await eventDetails(repeated, false, tools, registryPrefixes)).summary, 'Failed: No such image');
+  });
+
+  it('show the reason of every Event that a real cluster has created', () => {
+    const created = storedEvents().flatMap(({ key, value }) =>
+      value && Buffer.from(key).includes('/registry/events/') ? [{ ...entry(key, undefined, ''), after: value }] : [],
+    );
+    assert.ok(created.length > 0);
+    for (const words of wordsOf(...created)) {
+      assert.match(words ?? '', /^[A-Z]\w+(?:: |$)/);
+    }
   });
 
   it('say what happened to the lease of a key', async () => {
@@ -92,7 +132,7 @@ describe('the rows of a watch', () => {
       'about its lease',
       'on → off · about its lease',
       'on → off',
-      'about its lease',
+      'last value: on · about its lease',
     ]);
   });
 
