@@ -169,7 +169,7 @@ describe('a reload of the window', function () {
     assert.equal(await page.locator('.tab').count(), count);
   });
 
-  it('continues a watch after the last event that it has shown', async () => {
+  it('replays the events of a watch, and continues it', async () => {
     const { page, screenshot } = workbench();
     const event = (hasText: string | RegExp) => panel().locator('.table-body [role="row"]:not([hidden])', { hasText });
     await runCommand(page, 'etcd: Watch…');
@@ -179,7 +179,8 @@ describe('a reload of the window', function () {
     await put('/watched/first');
     await event('/watched/first').waitFor();
     await reload();
-    await event(/events up to revision [\d,]+ are no longer shown/).waitFor();
+    await event('/watched/first').waitFor();
+    await event(/events after revision [\d,]+ are replayed/).waitFor();
     await event(/Watching from revision [\d,]+ on/).waitFor();
     await put('/watched/second');
     await event('/watched/second').waitFor();

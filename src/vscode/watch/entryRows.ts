@@ -195,9 +195,9 @@ export function markText(mark: Mark): string {
         endpoint: mark.endpoint,
       });
     case 'reloaded':
-      return l10n.t('The window was reloaded: events up to revision {revision} are no longer shown', {
-        revision: numberText(Number(mark.revision)),
-      });
+      return mark.omitsEvents
+        ? l10n.t('The window was reloaded: events up to revision {0} are too old to replay', numberText(mark.revision))
+        : l10n.t('The window was reloaded: events after revision {0} are replayed', numberText(mark.revision));
     case 'reconnected':
       return l10n.t('Reconnected to {endpoint} after {time}. No events were missed', {
         endpoint: mark.endpoint,

@@ -53,8 +53,8 @@ export interface MarkEntry {
 
 export type Mark =
   | { readonly what: 'began'; readonly revision: bigint; readonly endpoint: string }
-  /** The events up to the revision were shown by an earlier window, which kept none of them. */
-  | { readonly what: 'reloaded'; readonly revision: bigint }
+  /** The events after the revision are replayed. With `omitsEvents`, the earlier window has also listed older ones. */
+  | { readonly what: 'reloaded'; readonly revision: bigint; readonly omitsEvents: boolean }
   | { readonly what: 'reconnected'; readonly milliseconds: number; readonly endpoint: string }
   /** These revisions were compacted before they could be read, so their events are unknown. */
   | { readonly what: 'gap'; readonly from: bigint; readonly to: bigint }

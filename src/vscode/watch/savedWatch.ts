@@ -1,5 +1,5 @@
 import { throwUnless } from '../../core/base/errors';
-import { oneOf, optional, record, type Shape, type ShapeType, text } from '../../core/base/shape';
+import { flag, oneOf, optional, record, type Shape, type ShapeType, text } from '../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../core/keyspace/keyPath';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import type { WatchStart } from './watchRun';
@@ -31,6 +31,7 @@ const shape = record({
       knownRevision: number,
       raftTerm: number,
       otherEntries: optional(signedNumber),
+      omitsEvents: optional(flag),
     }),
   ),
 });
@@ -61,6 +62,7 @@ export function savedWatch(scope: WatchScope, start: WatchStart): SavedWatch | u
       knownRevision: String(revision),
       raftTerm: String(raftTerm),
       ...(otherEntries !== undefined && { otherEntries: String(otherEntries) }),
+      omitsEvents: start.omitsEvents,
     },
   };
 }
@@ -83,10 +85,11 @@ export function watchOf(kept: unknown): { readonly scope: WatchScope; readonly s
 
 function startOf({ first, last }: SavedWatch): WatchStart {
   if (last) {
-    const { revision, clusterId, knownRevision, raftTerm, otherEntries } = last;
+    const { revision, clusterId, knownRevision, raftTerm, otherEntries, omitsEvents } = last;
     return {
       from: 'last',
       revision: BigInt(revision),
+      omitsEvents,
       history: {
         clusterId: BigInt(clusterId),
         revision: BigInt(knownRevision),

@@ -46,6 +46,8 @@ export class WatchModel {
   private renewals = 0;
   private waiting = 0;
   private nextPinId = firstPinId;
+  /** The id of the first entry after the cluster was last replaced. */
+  private firstOfHistory = 0;
   readonly seenNames: SeenNames;
 
   constructor(
@@ -84,6 +86,17 @@ export class WatchModel {
     return this.rates.totals;
   }
 
+  /** The revision of the oldest stored event, except those from before the cluster was replaced. Undefined if there is none. */
+  get oldestRevision(): bigint | undefined {
+    for (let id = Math.max(this.ring.first, this.firstOfHistory); id < this.ring.next; id++) {
+      const entry = this.ring.get(id);
+      if (entry?.kind === 'event') {
+        return entry.modRevision;
+      }
+    }
+    return undefined;
+  }
+
   get pins(): readonly Pin[] {
     return [...this.pinned.values()];
   }
@@ -104,6 +117,9 @@ export class WatchModel {
 
   addMark(mark: Mark, time: number): void {
     this.add({ kind: 'mark', id: this.ring.next, time, mark });
+    if (mark.what === 'replaced') {
+      this.firstOfHistory = this.ring.next;
+    }
   }
 
   /** Returns the listed entries with the numbers [from, end). */

@@ -99,7 +99,7 @@ export class WatchPanel implements Disposable {
         icon: 'eye',
         contract: watch,
         startData: { language: textLanguage, translations: vscode.l10n.bundle, watch: number } satisfies StartData,
-        kept: () => savedWatch(scope, this.run.next),
+        kept: () => savedWatch(scope, this.run.afterReload),
         restoredTab,
         handlers: {
           requests: { details: ({ id }) => this.details(id) },
@@ -141,7 +141,8 @@ export class WatchPanel implements Disposable {
   /** Runs the watch until the tab is closed. Never throws. */
   async start(start: WatchStart): Promise<void> {
     if (start.from === 'last') {
-      this.model.addMark({ what: 'reloaded', revision: start.revision }, Date.now());
+      const { revision, omitsEvents = false } = start;
+      this.model.addMark({ what: 'reloaded', revision, omitsEvents }, Date.now());
     }
     // Not after the tools have loaded: if the window reloads before, its tab must already know the start.
     const end = this.run.start(start);

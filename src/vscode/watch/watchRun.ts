@@ -3,19 +3,21 @@ import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import type { EtcdReader, HistoryMark, WatchUpdate } from '../../core/etcd';
+import { minCostlyRevisions } from '../../core/keyspace/history/replayLimits';
 import type { Mark } from './listEntry';
 import type { WatchModel } from './watchModel';
 
 /**
- * The start of a watch: the current revision, a given revision, the oldest available revision, or the revision after the last one
- * that an earlier window has shown. That revision is only valid for the same history.
+ * The start of a watch: the current revision, a given revision, the oldest available revision, or the revision after one that an
+ * earlier window or connection has reached. That revision is only valid for the same history.
  */
 export type WatchStart =
   | { readonly from: 'now' }
   /** An `isEstimate` may be compacted. The watch then starts at the oldest available revision, and marks the gap. */
   | { readonly from: 'revision'; readonly revision: bigint; readonly isEstimate?: boolean }
   | { readonly from: 'oldest' }
-  | { readonly from: 'last'; readonly revision: bigint; readonly history: HistoryMark };
+  /** With `omitsEvents`, the earlier window has listed events up to the revision that are too far back to replay. */
+  | { readonly from: 'last'; readonly revision: bigint; readonly history: HistoryMark; readonly omitsEvents?: boolean };
 
 export type RunState =
   | { readonly kind: 'starting' }
@@ -88,11 +90,29 @@ export class WatchRun implements Disposable {
     return this.current;
   }
 
-  /** The start for a later window, so that no event is missing. */
+  /** The start for a new connection, so that no event is missing. */
   get next(): WatchStart {
     const { asked, lastRevision: revision, source } = this;
     const history = source?.history.known;
     return revision === undefined || !history ? asked : { from: 'last', revision, history };
+  }
+
+  /**
+   * The start for a later window, which replays the stored events. Nobody is asked before that, so it goes back only as
+   * far as is cheap for the cluster.
+   */
+  get afterReload(): WatchStart {
+    const { next } = this;
+    const first = this.options.model.oldestRevision;
+    if (next.from !== 'last' || first === undefined) {
+      return next;
+    }
+    const limit = next.history.revision - minCostlyRevisions;
+    if (first > limit) {
+      return { ...next, revision: first - 1n };
+    }
+    // A watch that lags behind must not skip events that it has not listed yet.
+    return { ...next, revision: next.revision < limit ? next.revision : limit, omitsEvents: true };
   }
 
   /** Stops the current watch and starts a new one. Never throws; resolves when this watch has ended for any reason. */

@@ -26,12 +26,12 @@ function watching(store: EtcdStore | Promise<EtcdStore>, start: WatchStart) {
     reported = rows();
   });
   const untilRow = (text: string) => eventually(`the row ${text}`, () => assertIncludes(reported, text));
-  return { run, rows, untilRow };
+  return { run, model, rows, untilRow };
 }
 
 /** Where the watch of the next window begins, by way of what VS Code stores. */
 function reloaded(run: WatchRun): WatchStart {
-  const kept = savedWatch({ connectionId: 'a', prefix }, run.next);
+  const kept = savedWatch({ connectionId: 'a', prefix }, run.afterReload);
   run.dispose();
   const start = watchOf(JSON.parse(JSON.stringify(kept)))?.start;
   assert.ok(start);
@@ -42,11 +42,14 @@ describe('a watch that an earlier window began', function () {
   this.timeout(60_000);
   const put = (store: EtcdStore, name: string) => store.put(bytesFromText(`/resumed/${name}`), bytesFromText('value'));
 
-  it('continues after the last event, and says which revisions were compacted', async () => {
+  it('replays its events except cleared ones, and says which revisions were compacted', async () => {
     const etcd = await startEtcd();
     const store = await openEtcd({ endpoints: etcd.endpoints });
     try {
       const first = watching(store, { from: 'oldest' });
+      await put(store, 'cleared');
+      await first.untilRow('/resumed/cleared');
+      first.model.clear();
       await put(store, 'one');
       await first.untilRow('/resumed/one');
       const start = reloaded(first.run);
@@ -54,7 +57,7 @@ describe('a watch that an earlier window began', function () {
 
       const second = watching(store, start);
       await second.untilRow('/resumed/two');
-      assert.ok(!second.rows().includes('/resumed/one'));
+      assert.deepEqual(second.rows().slice(1), ['/resumed/one', '/resumed/two']);
       const again = reloaded(second.run);
       assert.ok(again.from === 'last');
       await put(store, 'three');

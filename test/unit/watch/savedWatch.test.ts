@@ -4,7 +4,7 @@ import { savedWatch, watchOf } from '../../../src/vscode/watch/savedWatch';
 
 // A restored cluster has more revisions than raft entries.
 const history = { clusterId: 2n ** 64n - 1n, revision: 12n, raftTerm: 3n, otherEntries: -5n };
-const last = { from: 'last', revision: 11n, history } as const;
+const last = { from: 'last', revision: 11n, history, omitsEvents: true } as const;
 
 /** As VS Code stores it. */
 const stored = (kept: unknown) => kept && JSON.parse(JSON.stringify(kept));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { WatchOptions, WatchUpdate } from '../../../src/core/etcd';
+import { minCostlyRevisions } from '../../../src/core/keyspace/history/replayLimits';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { markText } from '../../../src/vscode/watch/entryRows';
 import { stateView } from '../../../src/vscode/watch/stateView';
@@ -21,7 +22,7 @@ const event = (revision: bigint): WatchUpdate => ({
 });
 const live = (revision: bigint): WatchUpdate => ({ type: 'live', revision, endpoint });
 
-const known = { clusterId: 1n, revision: 20n, raftTerm: 2n, otherEntries: 3n };
+const known = { clusterId: 1n, revision: 50_000n, raftTerm: 2n, otherEntries: 3n };
 
 /** A run over a source that says what a script says, and the texts of what it kept. */
 function watching(script: Script, pauses: number[] = []) {
@@ -204,6 +205,30 @@ describe('the run of a watch', () => {
     await run.start(start);
     assert.deepEqual(asked, [8n, 8n, 10n]);
     assert.ok(texts().includes('Gap: revisions 8 to 9 were compacted, so events can be missing'));
+  });
+
+  it('lets a later window replay only a cheap number of revisions, without skipping an event', async () => {
+    const limit = known.revision - minCostlyRevisions;
+    const startAfter = async (...revisions: readonly bigint[]) => {
+      const { run } = watching(() => [live(limit - 10n), ...revisions.map(event)]);
+      await run.start({ from: 'now' });
+      return run.afterReload;
+    };
+    const start = { from: 'last', history: known };
+    assert.deepEqual(await startAfter(limit + 2n, limit + 5n), { ...start, revision: limit + 1n });
+    assert.deepEqual(await startAfter(limit, limit + 5n), { ...start, revision: limit, omitsEvents: true });
+    assert.deepEqual(await startAfter(limit - 5n), { ...start, revision: limit - 5n, omitsEvents: true });
+  });
+
+  it('lets a later window replay no event from before the cluster was replaced', async () => {
+    let runs = 0;
+    const { run } = watching(() =>
+      runs++ === 0
+        ? [live(1n), event(2n), new EtcdscopeError('cluster.replaced')]
+        : [live(known.revision - 1n), event(known.revision)],
+    );
+    await run.start({ from: 'now' });
+    assert.deepEqual(run.afterReload, { from: 'last', history: known, revision: known.revision - 1n });
   });
 
   it('starts over if the cluster was replaced since an earlier window', async () => {
