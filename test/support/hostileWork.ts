@@ -53,6 +53,7 @@ import { matchValues } from '../../src/core/kubernetes/search/matchValues';
 import { credentialsIn } from '../../src/core/kubernetes/secrets/credentials';
 import { replaceOpaque } from '../../src/core/kubernetes/secrets/opaqueText';
 import { isSecretName } from '../../src/core/kubernetes/secrets/secretNames';
+import { isSecretText } from '../../src/core/kubernetes/secrets/secretText';
 import { shownMessage } from '../../src/core/kubernetes/secrets/shownValue';
 import { findBrokenText } from '../../src/core/kubernetes/text/findBrokenText';
 import { guessLanguage } from '../../src/core/kubernetes/text/guessLanguage';
@@ -118,6 +119,7 @@ function attempt(work: () => unknown): unknown {
 export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'outline', run: outlineOfText },
   { name: 'credentials', run: text => [credentialsIn(text), isSecretName(text), replaceOpaque(text, text, () => '')] },
+  { name: 'secret text', run: text => isSecretText(bytesFromText('/a'), text, registryPrefixes) },
   { name: 'message of an Event', run: text => shownMessage(text, [text.slice(0, 8)]) },
   { name: 'field at the cursor', run: text => [cursorAt(`a\n${text}`, 0, 1), cursorAt(`{\n"a": 1\n${text}`, 1, 1)] },
   { name: 'place of a field', run: text => [new ObjectText(`a: ${text}`).placeOf(['a']), unquoted(text)] },

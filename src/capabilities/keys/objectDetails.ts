@@ -5,8 +5,8 @@ import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption
 import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
-import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
-import { namesSecret, shownPair, wholeObject } from '../../core/kubernetes/secrets/shownValue';
+import { isSecretText } from '../../core/kubernetes/secrets/secretText';
+import { wholeObject } from '../../core/kubernetes/secrets/shownValue';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
 import type { ObjectSummary } from '../../core/kubernetes/tables/tableLayout';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
@@ -90,11 +90,7 @@ export function detailsOfPlainKey(
   etcdPrefixes: EtcdPrefixes,
 ): ObjectDetails | undefined {
   const text = (value.length <= maxPreviewBytes && textFromBytes(value)?.trimEnd()) || '';
-  const isShown =
-    /^\P{Cc}+$/u.test(text) &&
-    !isSecretByName(key, etcdPrefixes, value) &&
-    !namesSecret(text) &&
-    shownPair(undefined, text).after !== undefined;
+  const isShown = /^\P{Cc}+$/u.test(text) && !isSecretText(key, text, etcdPrefixes);
   return isShown || lease !== 0n
     ? { ...(isShown && { preview: text }), ...(lease !== 0n && { hasLease: true }) }
     : undefined;

@@ -1,0 +1,18 @@
+import { bytesFromText } from '../../base/bytes';
+import type { EtcdPrefixes } from '../registryPath';
+import { hasOpaque } from './opaqueText';
+import { isSecretByName } from './secretKeys';
+import { holdsCredential, namesSecret } from './shownValue';
+
+/**
+ * Returns true if the text of a key outside of Kubernetes must not appear before the user opens it: the key or the text
+ * names a secret, or the text contains a credential or something that looks random.
+ */
+export function isSecretText(key: Uint8Array, text: string, etcdPrefixes: EtcdPrefixes): boolean {
+  return (
+    isSecretByName(key, etcdPrefixes, bytesFromText(text)) ||
+    namesSecret(text) ||
+    holdsCredential(text) ||
+    hasOpaque(text, '')
+  );
+}
