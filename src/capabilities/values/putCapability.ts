@@ -102,15 +102,29 @@ async function readContent(
 interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipValidation' | 'ttl'> {
   /** The state that the write replaces; undefined for a new key. */
   readonly before: KeyValue | undefined;
+  /** Set if a person has typed the value, and can answer. As in the editor, its last line break is then kept. */
+  readonly interactive?: {
+    /** Asks about the objection of a review, if it has one. @throws EtcdscopeError `cancelled` if the user declines. */
+    confirmObjection(review: WriteReview): Promise<void>;
+  };
 }
 
-/** Plans the write of one key. It refuses what the editor would only warn about, because `--yes` is given before a warning can be read. */
-export async function keyWrite(...given: Parameters<typeof checkedWrite>): Promise<ClusterChange> {
+/**
+ * Plans the write of one key. Unless it is `interactive`, it refuses what the editor would only warn about, because
+ * `--yes` is given before a warning can be read.
+ */
+export async function keyWrite(
+  cluster: ChangedCluster,
+  key: Uint8Array,
+  content: Uint8Array,
+  options: WriteOptions,
+  context: RunContext,
+): Promise<ClusterChange> {
   try {
-    return await checkedWrite(...given);
+    return await checkedWrite(cluster, key, content, options, context);
   } catch (error) {
     throwUnless(error, 'edit.invalid');
-    return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error));
+    return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error, options));
   }
 }
 
@@ -159,6 +173,7 @@ async function checkedWrite(
   if (refusal) {
     return refusal;
   }
+  await options.interactive?.confirmObjection(review);
   // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
   const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
@@ -185,7 +200,7 @@ async function prepareValue(
   { atRest, store }: ChangedCluster,
   target: ConnectionKey,
   content: Uint8Array,
-  { exact: isExact = false, before }: WriteOptions,
+  { exact: isExact = false, before, interactive }: WriteOptions,
 ) {
   const { key } = target;
   const given = await decrypted(atRest, target, content);
@@ -194,7 +209,9 @@ async function prepareValue(
   const isRepair = given.protection !== undefined && opened?.protection?.kind === 'locked';
   const stored = before && !isRepair ? await decrypted(atRest, target, before.value) : undefined;
   const trimmed =
-    isExact || !stored ? undefined : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
+    isExact || interactive || !stored
+      ? undefined
+      : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
   const { plaintext, layers } = await encoded(
     target,
     trimmed ?? given.plaintext,
@@ -236,7 +253,7 @@ function refuseOutdatedObject(
 function refuseOnObjection(
   key: Uint8Array,
   review: WriteReview,
-  { exact: isExact, skipValidation }: WriteOptions,
+  { exact: isExact, skipValidation, interactive }: WriteOptions,
   etcdPrefixes: EtcdPrefixes,
 ): ClusterChange | undefined {
   if (review.objection === 'undecodable') {
@@ -247,7 +264,7 @@ function refuseOnObjection(
       ),
     );
   }
-  if (review.objection && !skipValidation && !(isExact && review.objection === 'unusual')) {
+  if (review.objection && !skipValidation && !interactive && !(isExact && review.objection === 'unusual')) {
     return {
       ...refusedChange(
         {
@@ -360,7 +377,7 @@ async function encoded(
 /** Maximum number of problems that are named. */
 const maxProblems = 5;
 
-function invalidValueLines(error: EtcdscopeError): Lines {
+function invalidValueLines(error: EtcdscopeError, { interactive }: WriteOptions): Lines {
   if (isEditError(error)) {
     return error.problems
       .slice(0, maxProblems)
@@ -370,7 +387,8 @@ function invalidValueLines(error: EtcdscopeError): Lines {
   }
   return [
     describeInvalidValue(error),
-    l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
+    !interactive &&
+      l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
   ];
 }
 

@@ -177,6 +177,8 @@ export interface ChangeOptions extends AskOptions {
   readonly calledOn?: unknown;
   /** Runs after the write, before it is reported. */
   readonly afterWrite?: () => Promise<void>;
+  /** True if the caller shows a successful outcome and its Undo, instead of a notification. */
+  readonly isQuiet?: boolean;
 }
 
 /** An outcome, with its entry in the list for Undo. */
@@ -231,7 +233,7 @@ async function report(
   services: Services,
   cluster: ChangedCluster,
   applied: Applied,
-  { calledOn, afterWrite }: ChangeOptions = {},
+  { calledOn, afterWrite, isQuiet }: ChangeOptions = {},
 ): Promise<RecentWrite | undefined> {
   const { level, sentence, note, logLine, changed = [], undo, resume } = applied.outcome;
   const { id: connectionId } = cluster.configuration;
@@ -250,6 +252,8 @@ async function report(
   const write = undo && { connectionId, generation: cluster.generation, sentence, ...undo };
   if (resume) {
     offerRest(services, cluster, applied, write).catch(error => showError(services, error));
+  } else if (write && level === 'good' && isQuiet) {
+    recentWrites.add(write);
   } else if (write && level !== 'bad') {
     void recentWrites.announce(write, note);
   } else {
