@@ -123,6 +123,12 @@ export function announcement(): HTMLElement {
   return element('div', { class: 'announcement', role: 'status', attributes: { 'aria-live': 'polite' } });
 }
 
+/** Returns the sentence for an error of the page, or of one of its requests. */
+export function failureText(error: unknown): string {
+  const message = error instanceof Error ? error.message : '';
+  return message === '' ? l10n.t('An internal error occurred in this panel.') : message;
+}
+
 export interface ErrorLine {
   readonly element: HTMLElement;
   show(error: unknown): void;
@@ -134,8 +140,7 @@ export function errorLine(): ErrorLine {
   return {
     element: line,
     show: error => {
-      const message = error instanceof Error ? error.message : '';
-      line.textContent = message === '' ? l10n.t('An internal error occurred in this panel.') : message;
+      line.textContent = failureText(error);
       line.hidden = false;
     },
   };

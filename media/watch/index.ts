@@ -20,6 +20,7 @@ import { drawDetails } from './details';
 import { createEvents, menuContext, pageContext } from './events';
 import { createHeading } from './heading';
 import { changeLabels, eventTimeText } from './labels';
+import { PutForm } from './putForm';
 import { createToolbar } from './toolbar';
 
 /** The layout that the page keeps while its tab is hidden. The extension keeps the filter. */
@@ -33,7 +34,7 @@ const {
   keep,
 } = openPage<typeof watch, ShapeType<typeof layout>>({
   state: layout,
-  handlers: { view: show, rows: take, figures: showFigures },
+  handlers: { view: show, rows: take, figures: showFigures, draft: draft => putForm.show(draft) },
   onError: problem.show,
 });
 
@@ -48,9 +49,29 @@ const events = createEvents({
     host.post('viewport', viewport);
     keep({ watch: number, isFollowing: viewport.isFollowing, from: viewport.from });
   },
-  onSelect: row => void select(row),
+  onSelect: row => {
+    putForm.select(row?.event ? row.id : undefined);
+    void select(row);
+  },
   onFollow: isFollowing => toolbar.setFollowing(isFollowing),
   act: (id, action) => host.post('key', { id, action }),
+});
+const putForm = new PutForm({
+  read: (id, signal) => host.request('fill', { id }, signal),
+  put: draft => host.request('put', draft),
+  keep: draft => host.post('draft', draft),
+  open: id => host.post('key', { id, action: 'open' }),
+  undo: () => host.post('undoPut'),
+  // The list shows the event of the write arrive.
+  onWritten: () => {
+    events.deselect();
+    events.setFollowing(true);
+  },
+});
+events.element.addEventListener('keydown', event => {
+  if (event.key === 'F2') {
+    putForm.focusValue();
+  }
 });
 const pins = element('ul', { class: 'pins card', attributes: { 'aria-label': l10n.t('Pinned keys') } });
 const details = element('section', { class: 'details card', attributes: { 'aria-label': l10n.t('Event details') } });
@@ -69,7 +90,7 @@ let shownPins = '';
 let shownDetails = '';
 
 const root = document.getElementById('root');
-root?.append(heading.element, toolbar.element, pins, events.element, details, problem.element, footer);
+root?.append(heading.element, toolbar.element, pins, events.element, details, putForm.element, problem.element, footer);
 toolbar.setFollowing(true);
 showEmptyText();
 host.post('ready');
@@ -82,6 +103,7 @@ function show(view: WatchView): void {
   heading.show(view);
   toolbar.show(view);
   isWritable = view.isWritable;
+  putForm.element.hidden = !isWritable;
   root?.setAttribute('data-vscode-context', pageContext(number, isWritable));
   stateKind = view.state.kind;
   const { text, change, resource, namespace } = view.filter;

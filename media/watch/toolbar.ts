@@ -5,7 +5,7 @@ import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { changeLabels } from './labels';
 
-type ToolbarCommand = 'pause' | 'resume' | 'clear' | 'earlier' | 'putKey' | 'exportEvents';
+type ToolbarCommand = 'pause' | 'resume' | 'clear' | 'earlier' | 'newKey' | 'exportEvents';
 
 export interface ToolbarActions {
   readonly filter: (filter: EventFilter) => void;
@@ -37,7 +37,7 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
   const resume = commandButton('resume', l10n.t('Resume'), icons.resume);
   const clear = commandButton('clear', l10n.t('Clear'), icons.clear);
   const earlier = commandButton('earlier', l10n.t('Show Earlier Events…'), icons.history);
-  const put = commandButton('putKey', l10n.t('New Key…'), icons.add);
+  const create = commandButton('newKey', l10n.t('New Key…'), icons.add);
   const save = commandButton('exportEvents', l10n.t('Export…'), icons.export);
   const follow = iconButton({ label: l10n.t('Follow new events'), icon: icons.follow, onClick: actions.follow });
   const text = textField({
@@ -87,7 +87,7 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
     element: element(
       'div',
       { class: 'toolbar', role: 'toolbar', attributes: { 'aria-label': l10n.t('Watch') } },
-      element('div', { class: 'buttons' }, pause, resume, clear, earlier, put, save),
+      element('div', { class: 'buttons' }, pause, resume, clear, earlier, create, save),
       text,
       menus,
       renewals,
@@ -101,7 +101,7 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
       }
       pause.hidden = view.isPaused;
       resume.hidden = !view.isPaused;
-      put.hidden = !view.isWritable;
+      create.hidden = !view.isWritable;
       drawMenus(view);
     },
     setFollowing: isFollowing => setPressed(follow, isFollowing),

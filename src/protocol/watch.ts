@@ -1,4 +1,4 @@
-/** The messages of the watch panel. Rows describe changes in words; values remain in the extension. */
+/** The messages of the watch panel. Rows describe changes in words. Only the put bar gets a whole value, if it is not secret. */
 
 import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from '../core/base/shape';
 import { contract, type StartData, unchecked } from './contract';
@@ -161,11 +161,52 @@ export const eventContext = record({
 });
 export type EventContext = ShapeType<typeof eventContext>;
 
+/** The maximum length of the key in the put bar, in characters. */
+export const maxKeyLength = 32 * 1024;
+/** The maximum length of its value: more than etcd accepts by default. */
+const maxValueLength = 4 * 1024 * 1024;
+
+/** The content of the put bar. */
+export const putDraft = record({
+  /** In the notation of `keyText`. */
+  key: text(maxKeyLength),
+  value: text(maxValueLength),
+  ttl: word,
+  /** Identifies the state of the key that the bar has last shown or written. */
+  base: optional(count),
+  /** True if the user has typed something that is not written yet. */
+  isEdited: flag,
+});
+export type PutDraft = ShapeType<typeof putDraft>;
+
+/** The line below the put bar. */
+export interface PutNote {
+  readonly text: string;
+  readonly isProblem?: boolean;
+  /** The button beside it. */
+  readonly offer?: 'open' | 'undo';
+}
+
+/** What the put bar shows of a selected key. Without `base`, the value is omitted, and the note says why. */
+export interface FillView extends Pick<PutDraft, 'key' | 'value' | 'base'> {
+  readonly note: PutNote;
+}
+
+export interface PutResult {
+  /** Set if the key was written. */
+  readonly base?: number;
+  readonly note: PutNote;
+}
+
 const byId = record({ id: count });
 
 export const watch = contract({
   toHost: {
-    requests: { details: { params: byId, result: unchecked<{ readonly details?: DetailsView }>() } },
+    requests: {
+      details: { params: byId, result: unchecked<{ readonly details?: DetailsView }>() },
+      fill: { params: byId, result: unchecked<{ readonly fill?: FillView }>() },
+      put: { params: putDraft, result: unchecked<PutResult>() },
+    },
     events: {
       ready: nothing,
       /** The visible rows: the newest ones, or those from a number on. */
@@ -176,7 +217,9 @@ export const watch = contract({
       pause: nothing,
       resume: nothing,
       clear: nothing,
-      putKey: nothing,
+      newKey: nothing,
+      draft: putDraft,
+      undoPut: nothing,
       earlier: nothing,
       exportEvents: nothing,
       continue: nothing,
@@ -188,6 +231,7 @@ export const watch = contract({
     readonly view: WatchView;
     readonly rows: RowsView;
     readonly figures: FiguresView;
+    readonly draft: PutDraft;
   }>(),
 });
 

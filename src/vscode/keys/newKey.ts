@@ -21,12 +21,13 @@ import { uriFromKey } from '../shared/targets/keyUri';
 import { objectSettings } from '../shared/values/objectSettings';
 import { pendingKeys } from '../shared/values/pendingKeys';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
+import { isShowOptions } from './openKey';
 
 /**
  * Asks for a key and opens a document for it: empty, or with the smallest object where an API server stores one. Nothing is written until
  * the user saves, and then only if the key still does not exist.
  */
-export async function newKey(services: Services, target: unknown): Promise<void> {
+export async function newKey(services: Services, target: unknown, options?: unknown): Promise<void> {
   const { connections } = services;
   const title = l10n.t('New Key');
   const connection = isConnectionTarget(target)
@@ -62,7 +63,7 @@ export async function newKey(services: Services, target: unknown): Promise<void>
   await reader.range({ key, countOnly: true });
   const uri = uriFromKey({ connectionId, key });
   pendingKeys.set(uri.toString(), await newKeyText(reader, key));
-  await vscode.window.showTextDocument(uri, { preview: false });
+  await vscode.window.showTextDocument(uri, { preview: false, ...(isShowOptions(options) && options) });
 }
 
 async function lookUp(reader: KeyspaceReader, key: Uint8Array, parent: Uint8Array): Promise<NameProblem> {

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../core/base/errors';
+import { isRecord } from '../../core/base/isRecord';
 import type { Services } from '../shared/services';
 import { titleOfDocument } from '../shared/targets/documentTitle';
 import { isKeyTarget } from '../shared/targets/keyTarget';
@@ -35,6 +36,7 @@ export async function openKey(
   );
 }
 
-function isShowOptions(value: unknown): value is { readonly preview?: boolean; readonly preserveFocus?: boolean } {
-  return typeof value === 'object' && value !== null && ('preview' in value || 'preserveFocus' in value);
+/** Returns true if the second argument of a command says how to show a document. A tree passes its selected rows there. */
+export function isShowOptions(value: unknown): value is vscode.TextDocumentShowOptions {
+  return isRecord(value) && ['preview', 'preserveFocus', 'viewColumn'].some(name => name in value);
 }

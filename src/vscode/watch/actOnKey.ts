@@ -54,8 +54,10 @@ function sidesOf(connectionId: string, entry: EventEntry) {
 /** The actions in the context menu of an event, in addition to those of the page. */
 export type EventAction = KeyAction | 'togglePin' | 'showHistory';
 
+/** Documents open in the next editor group, so that the event of a save can be seen. */
+export const besideWatch = { viewColumn: vscode.ViewColumn.Beside } as const;
+
 const commandOf = {
-  open: commands.openKey,
   reveal: commands.revealInTree,
   showHistory: commands.showHistory,
   copyKey: commands.copyKey,
@@ -75,6 +77,10 @@ export async function actOnKey(
         ? compareEvent(target.connectionId, entry)
         : compareWithNow(services, target.connectionId, entry));
     }
+    return;
+  }
+  if (action === 'open') {
+    await vscode.commands.executeCommand(commands.openKey, target, besideWatch);
     return;
   }
   await vscode.commands.executeCommand(commandOf[action], target);

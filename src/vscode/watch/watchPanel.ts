@@ -5,7 +5,7 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { commands } from '../../manifest/commands';
-import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
+import { maxRows, type PutDraft, type PutResult, type WatchStart as StartData, watch } from '../../protocol/watch';
 import { textLanguage } from '../../report/messageText';
 import { showError } from '../shared/commandRegistry';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
@@ -17,7 +17,7 @@ import type { Services } from '../shared/services';
 import { watchEvents } from '../shared/settings';
 import { rangeOfRow } from '../shared/targets/selectedRows';
 import { loadDescribeChange } from '../shared/values/messageTypes';
-import { actOnKey, type EventAction } from './actOnKey';
+import { actOnKey, besideWatch, type EventAction } from './actOnKey';
 import { askStart } from './askStart';
 import { Batcher } from './batcher';
 import { EarlierTimes } from './earlierTimes';
@@ -26,6 +26,7 @@ import { EntryRows, type RowTools } from './entryRows';
 import { eventDetails } from './eventDetails';
 import { exportLines } from './exportEvents';
 import { LeaseWords } from './leaseWords';
+import { PutBar } from './putBar';
 import { readBefore } from './readBefore';
 import { savedWatch } from './savedWatch';
 import { WatchModel } from './watchModel';
@@ -54,6 +55,7 @@ export class WatchPanel implements Disposable {
   private readonly disposables = new DisposableStore();
   private readonly model: WatchModel;
   private readonly run: WatchRun;
+  private readonly putBar: PutBar;
   private readonly panel: Panel<typeof watch>;
   private readonly batches = this.disposables.add(new Batcher(() => this.showRows(), pace));
   private ticks: NodeJS.Timeout | undefined;
@@ -91,6 +93,7 @@ export class WatchPanel implements Disposable {
     this.run = this.disposables.add(
       new WatchRun({ range: rangeOfRow(scope), model: this.model, open: () => this.open(), clock: Date.now }),
     );
+    this.putBar = new PutBar(services, scope);
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'watch',
@@ -102,7 +105,11 @@ export class WatchPanel implements Disposable {
         kept: () => savedWatch(scope, this.run.afterReload),
         restoredTab,
         handlers: {
-          requests: { details: ({ id }) => this.details(id) },
+          requests: {
+            details: ({ id }) => this.details(id),
+            fill: ({ id }, signal) => this.fill(id, signal),
+            put: draft => this.put(draft),
+          },
           events: {
             ready: () => this.begin(),
             viewport: viewport => {
@@ -114,8 +121,16 @@ export class WatchPanel implements Disposable {
             pause: () => this.change(() => this.model.pause()),
             resume: () => this.change(() => this.model.resume()),
             clear: () => this.change(() => this.model.clear()),
-            putKey: () =>
-              void vscode.commands.executeCommand(commands.newKey, { connectionId, prefix: bytesOfScope(scope) }),
+            newKey: () =>
+              void vscode.commands.executeCommand(
+                commands.newKey,
+                { connectionId, prefix: bytesOfScope(scope) },
+                besideWatch,
+              ),
+            draft: draft => {
+              this.putBar.draft = draft;
+            },
+            undoPut: () => this.attempt('Undoing a put', this.putBar.undo()),
             earlier: () =>
               this.attempt(
                 'Choosing a start',
@@ -237,6 +252,7 @@ export class WatchPanel implements Disposable {
     this.rest();
     this.showView();
     this.showFigures();
+    this.panel.post('draft', this.putBar.draft);
     this.ticks = setInterval(() => {
       this.showFigures();
       this.showView({ isNeeded: false });
@@ -327,6 +343,20 @@ export class WatchPanel implements Disposable {
     return entry?.kind === 'event' && this.tools
       ? { details: await eventDetails(entry, this.model.isPinned(entry.key), this.tools, this.model.etcdPrefixes) }
       : {};
+  }
+
+  private async fill(id: number, signal: AbortSignal) {
+    const key = this.model.keyOf(id);
+    return key ? { fill: await this.putBar.fill(key, signal) } : {};
+  }
+
+  private async put(draft: PutDraft): Promise<PutResult> {
+    const result = await this.putBar.put(draft);
+    // VS Code does not always return the focus to a webview after a dialog.
+    if (!this.disposables.isDisposed && this.panel.tab.webviewPanel.active) {
+      this.panel.reveal();
+    }
+    return result;
   }
 
   /**

@@ -95,11 +95,12 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'objectDetails',
     'omittedObjects',
     'plannedWrites',
+    'timeToLive',
     'undoableWrite',
   ],
   recovery: ['logActivity/logProblems'],
   search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName', 'skippedValues'],
-  values: ['documentFormat', 'encodeDocument', 'reviewWrite', 'writeHazards'],
+  values: ['documentFormat', 'encodeDocument', 'putCapability', 'reviewWrite', 'writeHazards'],
 };
 
 /** The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the package. */
