@@ -91,7 +91,10 @@ const subjects = {
       'workspaceFolder',
     ],
   },
-  watch: { quick: 'watch', also: ['core/etcd/watchMessages', 'core/etcd/watchPosition', 'history/watch', 'mainTasks'] },
+  watch: {
+    quick: 'watch',
+    also: ['core/etcd/watchMessages', 'core/etcd/watchPosition', 'history/watch', 'history/watchPut', 'mainTasks'],
+  },
   // The last three are not subjects of the product. They give each remaining file a place.
   frontEnds: { quick: 'changeCapabilities', also: ['agents', 'cli', 'everyCapability', 'manifest', 'sameAnswers'] },
   shared: { also: ['contentOfErrors', 'core/base', 'hostileWork', 'protocol', 'report'] },

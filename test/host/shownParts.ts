@@ -4,8 +4,10 @@
  */
 
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
 import { commands } from '../../src/manifest/commands';
+import type { MessageToPanel } from '../../src/protocol/messages';
 import type { AnyReport, ListPage, ListRow } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
 import { acceptUntilEnd } from './connections/quickInput';
@@ -39,17 +41,26 @@ export function noteShownParts(): void {
 
 const pages = new Map<
   vscode.WebviewPanel,
-  { view?: AnyReport; rows?: readonly ListRow[]; send?: (message: unknown) => void }
+  {
+    view?: AnyReport;
+    rows?: readonly ListRow[];
+    send?: (message: unknown) => void;
+    /** The last event of each name, and the answers by the ids of their requests. */
+    readonly received: Map<string, MessageToPanel>;
+  }
 >();
 
 function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
   const { webview } = panel;
-  const page: NonNullable<ReturnType<typeof pages.get>> = {};
+  const page: NonNullable<ReturnType<typeof pages.get>> = { received: new Map() };
   const [post, listen] = [webview.postMessage.bind(webview), webview.onDidReceiveMessage];
   pages.set(panel, page);
   panel.onDidDispose(() => pages.delete(panel));
   Object.assign(webview, {
-    postMessage: (message: { readonly name?: string; readonly data: AnyReport; readonly result?: ListPage }) => {
+    postMessage: (
+      message: MessageToPanel & { readonly name?: string; readonly data: AnyReport; readonly result?: ListPage },
+    ) => {
+      page.received.set(message.type === 'event' ? message.name : message.id, message);
       page.rows = message.result?.rows ?? page.rows;
       page.view = message.name === 'view' ? message.data : page.view;
       return post(message);
@@ -60,6 +71,29 @@ function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
     },
   });
   return panel;
+}
+
+/** Returns functions that exchange messages with the extension, as the page of the visible tab does. */
+export function visiblePage() {
+  const [, { send, received }] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+  return {
+    post: (name: string, data?: unknown) => send?.({ type: 'event', name, data }),
+    lastEvent: (name: string): unknown => {
+      const message = received.get(name);
+      return message?.type === 'event' ? message.data : undefined;
+    },
+    /** Rejects with the message of a failure. */
+    request: async (name: string, params: unknown): Promise<unknown> => {
+      const id = randomUUID();
+      send?.({ type: 'request', id, name, params });
+      await eventually(`the answer to ${name}`, () => received.has(id));
+      const answer = received.get(id);
+      if (answer?.type === 'failure') {
+        throw new Error(answer.failure.message);
+      }
+      return answer?.type === 'result' ? answer.result : undefined;
+    },
+  };
 }
 
 /** Returns the report that was last sent to a visible tab. */
