@@ -36,7 +36,8 @@ export function fitColumns(
   let needed = 0;
   let wanted = 0;
   for (const column of byImportance) {
-    const full = Math.ceil(Math.max(column.length * digitWidth, column.name.length * digitWidth + arrowWidth)) + cellPadding;
+    const full =
+      Math.ceil(Math.max(column.length * digitWidth, column.name.length * digitWidth + arrowWidth)) + cellPadding;
     const useful = textColumns.includes(column.name) ? usefulTextWidth : usefulWidth;
     const least = Math.min(full, useful, Math.floor(room / minColumns));
     // No later column takes the place of one that does not fit, or columns would swap while the page is resized.

@@ -18,7 +18,15 @@ export function podKey({ namespace, name }: PodFacts): Uint8Array {
 
 /** Returns a Pod as an API server stores it in JSON, with the fields that its table shows. */
 export function podValue(facts: PodFacts): Uint8Array {
-  const { namespace, name, status = 'Running', restarts = 0, node = 'worker-1', labels, createdAt = Date.now() } = facts;
+  const {
+    namespace,
+    name,
+    status = 'Running',
+    restarts = 0,
+    node = 'worker-1',
+    labels,
+    createdAt = Date.now(),
+  } = facts;
   const ready = status === 'Running';
   const state = ready ? { running: {} } : { waiting: { reason: status } };
   const creationTimestamp = new Date(createdAt).toISOString().replace(/\.\d+/, '');

@@ -21,7 +21,14 @@ export function run(args: readonly string[]): void {
   const small = measure(smallRows);
   const large = measure(rows);
   console.log(JSON.stringify({ bench: 'table', rows: smallRows, ...small }));
-  console.log(JSON.stringify({ bench: 'table', rows, ...large, ratio: round(large.changeMicroseconds / small.changeMicroseconds) }));
+  console.log(
+    JSON.stringify({
+      bench: 'table',
+      rows,
+      ...large,
+      ratio: round(large.changeMicroseconds / small.changeMicroseconds),
+    }),
+  );
 }
 
 function measure(rows: number) {

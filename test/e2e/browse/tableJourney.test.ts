@@ -12,12 +12,12 @@ import { dialogText, pressDialogButton, waitForNotification } from '../support/m
 import { panelPage, waitForFit } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { chooseFromMenu, chooseFromRowMenu } from '../support/tree';
-import { screenshot as shot } from '../support/workbench'; // TEMP
 
 describe('the table as a browser', () => {
   let etcd: RunningEtcd;
   let store: EtcdStore;
-  const put = (key: string, value: string, lease?: bigint) => store.put(bytesFromText(key), bytesFromText(value), { lease });
+  const put = (key: string, value: string, lease?: bigint) =>
+    store.put(bytesFromText(key), bytesFromText(value), { lease });
   const putPod = (name: string, facts: Partial<PodFacts> = {}) => {
     const pod = { namespace: 'shop', name, labels: { app: name.split('-')[0] ?? '' }, ...facts };
     return store.put(podKey(pod), podValue(pod));
@@ -31,7 +31,10 @@ describe('the table as a browser', () => {
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
     for (const name of ['shop', 'batch']) {
-      await put(`/registry/namespaces/${name}`, JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
+      await put(
+        `/registry/namespaces/${name}`,
+        JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }),
+      );
     }
     for (const name of ['cart-1', 'db-0', 'web-1', 'web-2', 'web-3', 'web-4']) {
       await putPod(name);
@@ -41,8 +44,16 @@ describe('the table as a browser', () => {
       await putPod(`job-${index}`, { namespace: 'batch' });
     }
     const involvedObject = { kind: 'Pod', name: 'checkout-7d9c6b5f48-x2lqv' };
-    const event = { involvedObject, type: 'Warning', reason: 'Failed', message: 'Failed to pull image "checkout:2.1": not found' };
-    await put('/registry/events/shop/checkout.1', JSON.stringify({ apiVersion: 'v1', kind: 'Event', metadata: { name: 'checkout.1' }, ...event }));
+    const event = {
+      involvedObject,
+      type: 'Warning',
+      reason: 'Failed',
+      message: 'Failed to pull image "checkout:2.1": not found',
+    };
+    await put(
+      '/registry/events/shop/checkout.1',
+      JSON.stringify({ apiVersion: 'v1', kind: 'Event', metadata: { name: 'checkout.1' }, ...event }),
+    );
     const lease = await store.leases.grant(3600);
     await put('/app/mode', 'green');
     await put('/app/password', 'hunter2');
@@ -54,17 +65,20 @@ describe('the table as a browser', () => {
   });
 
   const workbench = useWorkbench(() => ({
-    extension: '/tmp/w/table', // TEMP
     size: { width: 1440, height: 800 },
-    settings: { 'workbench.secondarySideBar.defaultVisibility': 'hidden', 'etcdscope.connections': [{ name: 'prod', endpoints: etcd.endpoints }] },
+    settings: {
+      'workbench.secondarySideBar.defaultVisibility': 'hidden',
+      'etcdscope.connections': [{ name: 'prod', endpoints: etcd.endpoints }],
+    },
   }));
-  beforeEach(() => workbench().page.setDefaultTimeout(15000)); // TEMP
   const panel = () => panelPage(workbench().page);
   const row = (text: string) => panel().getByRole('row').filter({ hasText: text });
   const header = (name: string) => panel().getByRole('columnheader', { name, exact: true });
   const waitForCount = (text: string) => panel().getByText(text, { exact: true }).waitFor();
   const waitForSelected = (count: number) =>
-    eventually('the selection', async () => assert.equal(await panel().getByRole('row', { selected: true }).count(), count), 15000);
+    eventually('the selection', async () =>
+      assert.equal(await panel().getByRole('row', { selected: true }).count(), count),
+    );
   const switchNamespace = async (name: string) => {
     await panel().getByTitle('Switch the namespace').click();
     await pick(workbench().page, name);
@@ -79,7 +93,9 @@ describe('the table as a browser', () => {
     await switchNamespace('batch');
     await row('job-100').click();
     await page.keyboard.press('End');
-    await row('job-399').and(panel().getByRole('row', { selected: true })).waitFor();
+    await row('job-399')
+      .and(panel().getByRole('row', { selected: true }))
+      .waitFor();
     await page.keyboard.press('PageUp');
     await page.keyboard.press('PageUp');
     await row('job-399').waitFor({ state: 'hidden' });
@@ -107,8 +123,6 @@ describe('the table as a browser', () => {
     await putPod('db-0', { status: 'CrashLoopBackOff', restarts: 4 });
     await row('db-0').getByText('CrashLoopBackOff').waitFor();
     await header('NODE').waitFor();
-    await row('web-2').click(); await shot(page, 'table dark'); // TEMP
-    await runCommand(page, 'Preferences: Toggle between Light/Dark Themes'); await page.waitForTimeout(1500); await shot(page, 'table light'); await runCommand(page, 'Preferences: Toggle between Light/Dark Themes'); // TEMP
     await checkPage('live table');
     await panel().getByRole('button', { name: '2 unhealthy' }).click();
     await waitForCount('2 of 7 Pods');
@@ -145,12 +159,13 @@ describe('the table as a browser', () => {
     await waitForSelected(2);
     await row('web-2').click({ button: 'right' });
     await chooseFromRowMenu(page, 'Copy Name');
-    await eventually('the names', async () => assert.equal(await page.evaluate('navigator.clipboard.readText()'), 'web-00\nweb-2'));
+    await eventually('the names', async () =>
+      assert.equal(await page.evaluate('navigator.clipboard.readText()'), 'web-00\nweb-2'),
+    );
     await row('web-00').click({ modifiers: ['ControlOrMeta'] });
     await waitForSelected(1);
     await row('web-00').click({ button: 'right' });
     await page.locator('.monaco-menu').waitFor();
-    await shot(page, 'table menu'); // TEMP
     await store.delete(podKey({ namespace: 'shop', name: 'web-00' }));
     await waitForCount('2 of 6 Pods');
     await chooseFromMenu(page, 'Delete Key…');
@@ -169,13 +184,11 @@ describe('the table as a browser', () => {
     await header('IP').waitFor({ state: 'hidden' });
     await header('STATUS').getByRole('button').click();
     await panel().locator('[aria-sort=ascending]').waitFor();
-    await shot(page, 'table narrow'); // TEMP
     await page.keyboard.press(':');
     await pick(page, 'Events');
     await waitForActiveTab(page, 'Events · shop');
     await row('pod/checkout').getByText('Failed to pull').waitFor();
     assert.equal(await panel().locator('[aria-sort=ascending]:visible').count(), 0, 'The order is kept by name');
-    await shot(page, 'table events'); // TEMP
   });
 
   it('shows other keys with their values, leases and locks, also after a reload', async () => {
@@ -186,7 +199,6 @@ describe('the table as a browser', () => {
     await enterText(page, '/app/');
     await row('jobs/').filter({ hasText: '59m' }).filter({ hasText: 'holder' }).waitFor();
     await row('password').getByText('<not shown>').waitFor();
-    await shot(page, 'table plain'); // TEMP
     await page.keyboard.press('/');
     await page.keyboard.type('mode');
     await waitForCount('1 of 3 keys');
@@ -197,6 +209,5 @@ describe('the table as a browser', () => {
     await waitForCount('1 of 3 keys');
     await put('/app/mode', 'blue');
     await row('mode').getByText('blue').waitFor();
-    await runCommand(page, 'etcd: Disconnect'); await page.waitForTimeout(3000); await shot(page, 'table stale'); // TEMP
   });
 });

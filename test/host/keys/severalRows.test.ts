@@ -118,7 +118,10 @@ describe('several selected rows', function () {
   });
 
   it('do not include a key that was created again under the name of a row', async function () {
-    const select = async (name: string) => ({ ...key(name), createRevision: (await cluster.get(name))?.createRevision });
+    const select = async (name: string) => ({
+      ...key(name),
+      createRevision: (await cluster.get(name))?.createRevision,
+    });
     const replaced = await select('/a');
     await cluster.store.delete(replaced.key);
     await cluster.put('/a', 'value of /a');

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
-import { parseLabelSelector } from '../../../src/core/kubernetes/references/selectors';
 import { bytesFromText, concatBytes, latin1FromBytes } from '../../../src/core/base/bytes';
 import { leaseText, prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { currentRevision } from '../../../src/core/keyspace/countKeys';
 import { findLockName, findLocks } from '../../../src/core/keyspace/locks';
+import { parseLabelSelector } from '../../../src/core/kubernetes/references/selectors';
 import { measureCell } from '../../../src/core/kubernetes/tables/cells';
 import type { TableRowView, TableSort } from '../../../src/protocol/table';
 import { LiveTable } from '../../../src/vscode/browse/table/liveTable';
@@ -14,7 +14,6 @@ import { summarizeRows } from '../../../src/vscode/browse/table/tableHeadingView
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
 import { eventually } from '../../support/eventually';
-import { runToResult } from '../../support/runInTest';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 import { sourceOver } from '../../support/sources';
 import { podKey, podValue } from '../../support/storedPods';
@@ -144,10 +143,19 @@ describe('a live table', function () {
       const total = `${all.rows.length} Pods`;
       const check = () => {
         const summary = summarizeRows(table);
-        assert.deepEqual(table.columns.map(({ name }) => name), all.head);
-        assert.deepEqual(shownRows().map(({ cells }) => cells), expected);
+        assert.deepEqual(
+          table.columns.map(({ name }) => name),
+          all.head,
+        );
+        assert.deepEqual(
+          shownRows().map(({ cells }) => cells),
+          expected,
+        );
         assert.equal(summary.count, expected.length === all.rows.length ? total : `${expected.length} of ${total}`);
-        assert.deepEqual(summary.problems.map(each => each.text), problems);
+        assert.deepEqual(
+          summary.problems.map(each => each.text),
+          problems,
+        );
         assert.equal(summary.isStale, false);
       };
       await eventually(`round ${round}, with '${text}' and by ${column}`, check, 30_000);
@@ -161,10 +169,18 @@ describe('a live table', function () {
     const changeKeys = async () => {
       for (let count = 0; count < 8; count++) {
         const lease = random.pick(leases);
-        const name = random.pick(['mode', 'password', 'leader', `jobs/${leaseText(lease)}`, `jobs/a/${leaseText(lease)}`]);
+        const name = random.pick([
+          'mode',
+          'password',
+          'leader',
+          `jobs/${leaseText(lease)}`,
+          `jobs/a/${leaseText(lease)}`,
+        ]);
         const key = bytesFromText(`/app/${name}`);
         const value = bytesFromText(random.pick(['green', 'blue', '', 'long '.repeat(20)]));
-        await (random.below(3) === 0 ? writer.delete(key) : writer.put(key, value, { lease: random.pick([lease, lease, 0n]) }));
+        await (random.below(3) === 0
+          ? writer.delete(key)
+          : writer.put(key, value, { lease: random.pick([lease, lease, 0n]) }));
       }
     };
     await open('/app/');
@@ -181,7 +197,15 @@ describe('a live table', function () {
         const ofLease = stored.lease === 0n ? ['', '', ''] : [`${hours}h`, lock ? role : '', leaseText(stored.lease)];
         return [name, isHidden ? '<not shown>' : value, ...ofLease];
       });
-      await eventually(`round ${round}`, () => assert.deepEqual(shownRows().map(({ cells }) => cells), expected), 30_000);
+      await eventually(
+        `round ${round}`,
+        () =>
+          assert.deepEqual(
+            shownRows().map(({ cells }) => cells),
+            expected,
+          ),
+        30_000,
+      );
     }
   });
 

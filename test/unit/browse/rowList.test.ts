@@ -49,7 +49,10 @@ describe('the rows of a table', () => {
       }
       if (step % 500 === 499) {
         const expected = [...rows.values()].filter(isShown).map(({ id, cells }) => `${cells.cells[1]} ${id}`);
-        assert.deepEqual(list.slice().map(({ row }) => `${row.cells.cells[1]} ${row.id}`), expected.sort());
+        assert.deepEqual(
+          list.slice().map(({ row }) => `${row.cells.cells[1]} ${row.id}`),
+          expected.sort(),
+        );
         assert.deepEqual(new Set(selection.entries.map(({ row }) => row.id)), selected);
         assert.equal(selection.size, selected.size);
         assert.equal(list.count('unhealthy'), [...rows.values()].filter(({ cells }) => cells.problem).length);

@@ -14,7 +14,6 @@ import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
 import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { ProblemState, TableSort } from '../../../protocol/table';
-import { showsPlaintextSecret } from '../../shared/targets/keyAppearance';
 import type { ContentColumn, RowCells } from './rowCells';
 import { findObjectsPlace, type ObjectsPlace } from './tablePlace';
 
@@ -106,7 +105,7 @@ async function openObjectFormat(
 
 function addEncryption(row: RowCells, { key, value, isValueMissing }: KeyValue, etcdPrefixes: EtcdPrefixes): RowCells {
   const details = isValueMissing ? undefined : detailsOfValue(key, value, etcdPrefixes);
-  if (showsPlaintextSecret(key, details, etcdPrefixes)) {
+  if (details?.isPlaintextSecret) {
     return { ...row, cells: [...row.cells, l10n.t('plaintext')], problem: 'plaintext' };
   }
   return { ...row, cells: [...row.cells, visible(details?.encryptedBy ?? '')] };
