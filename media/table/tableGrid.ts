@@ -8,7 +8,7 @@ import type {
   TableRowView,
   TableStart,
   table,
-} from '../../src/protocol/table';
+} from '../../src/protocol/tableMessages';
 import { element, icon, setAttributes, setCutText, setText } from '../ui/element';
 import { type Column, Grid, type Viewport } from '../ui/grid';
 import { icons } from '../ui/icons';

@@ -1,4 +1,9 @@
-import { maxFilterLength, type ProblemState, problemStates, type TableHeadingView } from '../../src/protocol/table';
+import {
+  maxFilterLength,
+  type ProblemState,
+  problemStates,
+  type TableHeadingView,
+} from '../../src/protocol/tableMessages';
 import { textField } from '../ui/controls';
 import { element, icon, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';

@@ -22,7 +22,6 @@ export const inPalette: readonly CommandName[] = [
   'exportKeys',
   'undoLastChange',
   'openAs',
-  'showDecodedData',
   'rotateEncryptionKey',
   'analyzeSpace',
   'checkKubernetesUpgrade',

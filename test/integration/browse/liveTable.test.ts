@@ -7,7 +7,7 @@ import { currentRevision } from '../../../src/core/keyspace/countKeys';
 import { findLockName, findLocks } from '../../../src/core/keyspace/locks';
 import { parseLabelSelector } from '../../../src/core/kubernetes/references/selectors';
 import { measureCell } from '../../../src/core/kubernetes/tables/cells';
-import type { TableRowView, TableSort } from '../../../src/protocol/table';
+import type { TableRowView, TableSort } from '../../../src/protocol/tableMessages';
 import { LiveTable } from '../../../src/vscode/browse/table/liveTable';
 import { openTableContent } from '../../../src/vscode/browse/table/tableContent';
 import { summarizeRows } from '../../../src/vscode/browse/table/tableHeadingView';

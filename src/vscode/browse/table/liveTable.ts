@@ -4,9 +4,9 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { type Freshness, LiveRows, type RowChange } from '../../../core/etcd/live/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '../../../core/kubernetes/tables/cells';
 import { none } from '../../../core/kubernetes/tables/tableLayout';
-import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '../../../protocol/table';
-import { LeaseTimes } from './leaseTimes';
+import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '../../../protocol/tableMessages';
 import { LockQueues } from './lockQueues';
+import { RemainingTimes } from './remainingTimes';
 import type { RowCells, TableRow } from './rowCells';
 import { parseRowFilter } from './rowFilter';
 import { type ListEntry, RowList } from './rowList';
@@ -30,7 +30,7 @@ export class LiveTable extends DisposableOwner {
   readonly selection: RowSelection = new RowSelection(this.list);
   private readonly live: LiveRows<RowCells>;
   private readonly locks = new LockQueues();
-  private readonly leaseTimes: LeaseTimes | undefined;
+  private readonly remainingTimes: RemainingTimes | undefined;
   /** The characters of the longest cell of each column. They never shrink, so that nothing moves sideways when a row goes. */
   private readonly lengths: number[];
   private generation = nextGeneration++;
@@ -49,7 +49,7 @@ export class LiveTable extends DisposableOwner {
     const { source, summarize, wantsValue, columns } = content;
     const store = currentStore(source);
     this.lengths = columns.map(({ isOptional }) => (isOptional ? 0 : 1));
-    this.leaseTimes = store && this.disposables.add(new LeaseTimes(store.leases, onChange));
+    this.remainingTimes = store && this.disposables.add(new RemainingTimes(store.leases, onChange));
     this.live = this.disposables.add(
       new LiveRows({ reader: source.reader, store, summarize, wantsValue, maxRows: maxTableRows }),
     );
@@ -157,7 +157,7 @@ export class LiveTable extends DisposableOwner {
     const from = Math.max(first, top - visibleRows);
     this.mustScroll = false;
     if (this.isFollowing) {
-      this.leaseTimes?.refresh(list.slice(top, top + visibleRows + 1).flatMap(({ row }) => row.cells.lease ?? []));
+      this.remainingTimes?.refresh(list.slice(top, top + visibleRows + 1).flatMap(({ row }) => row.cells.lease ?? []));
     }
     return {
       generation,
@@ -174,7 +174,7 @@ export class LiveTable extends DisposableOwner {
   private drawRow(entry: ListEntry, ofConnection: string, now: number): TableRowView {
     const { cells, problem, tokens, lease } = entry.row.cells;
     const texts = cells.map(cell => cellText(cell, now));
-    const remaining = lease === undefined ? undefined : this.leaseTimes?.findRemaining(lease);
+    const remaining = lease === undefined ? undefined : this.remainingTimes?.findRemaining(lease);
     if (remaining !== undefined) {
       texts[this.content.columns.indexOf(timeToLiveColumn)] = formatKubectlDuration(remaining);
     }

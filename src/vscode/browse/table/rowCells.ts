@@ -1,7 +1,7 @@
 import type { LiveRow } from '../../../core/etcd/live/liveRows';
 import type { JsonObject } from '../../../core/kubernetes/json';
 import type { Cell } from '../../../core/kubernetes/tables/cells';
-import type { ProblemState } from '../../../protocol/table';
+import type { ProblemState } from '../../../protocol/tableMessages';
 
 /** What the table keeps of a key. */
 export interface RowCells {

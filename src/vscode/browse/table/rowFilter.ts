@@ -1,5 +1,5 @@
 import { matchesSelector, parseLabelSelector } from '../../../core/kubernetes/references/selectors';
-import { problemStates } from '../../../protocol/table';
+import { problemStates } from '../../../protocol/tableMessages';
 import type { RowCells } from './rowCells';
 
 export type RowFilter = (row: RowCells) => boolean;

@@ -2,7 +2,7 @@
 import { optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { maxDocumentKey } from '../../../core/keyspace/keyPath';
 import { bytesFromKeyText, keyText } from '../../../core/keyspace/keyText';
-import { filterText, type TableSort, tableSort } from '../../../protocol/table';
+import { filterText, type TableSort, tableSort } from '../../../protocol/tableMessages';
 import type { PrefixTarget } from '../../shared/targets/keyTarget';
 
 /** What the user has chosen to see. */

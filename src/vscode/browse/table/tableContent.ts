@@ -13,7 +13,7 @@ import { findLockName } from '../../../core/keyspace/locks';
 import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
 import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
-import type { ProblemState, TableSort } from '../../../protocol/table';
+import type { ProblemState, TableSort } from '../../../protocol/tableMessages';
 import type { ContentColumn, RowCells } from './rowCells';
 import { findObjectsPlace, type ObjectsPlace } from './tablePlace';
 

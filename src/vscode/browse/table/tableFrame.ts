@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { TableFrame, TableHeadingView, TableRowsView } from '../../../protocol/table';
+import type { TableFrame, TableHeadingView, TableRowsView } from '../../../protocol/tableMessages';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { atRevision, nameText, shortened } from '../../../report/messageText';
 import { type Connection, type Connections, isKine } from '../../shared/connections/connection';

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { describeAges, freshnessText } from '../../../capabilities/browse';
 import { Completeness } from '../../../capabilities/completeness';
 import { prefixRange } from '../../../core/base/keyValue';
-import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/table';
+import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/tableMessages';
 import { numberText } from '../../../report/messageText';
 import { type LiveTable, maxTableRows } from './liveTable';
 import { rowsText } from './tablePlace';

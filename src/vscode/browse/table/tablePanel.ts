@@ -5,7 +5,12 @@ import { hasCode } from '../../../core/base/errors';
 import { type CommandId, commands } from '../../../manifest/commands';
 import { views } from '../../../manifest/ids';
 import type { Handlers } from '../../../protocol/contract';
-import { type RowContext, type TableSort, type TableStart, table as tableContract } from '../../../protocol/table';
+import {
+  type RowContext,
+  type TableSort,
+  type TableStart,
+  table as tableContract,
+} from '../../../protocol/tableMessages';
 import { textLanguage } from '../../../report/messageText';
 import { showError, showLostRow } from '../../shared/commandRegistry';
 import { shownSource } from '../../shared/connections/connectedSource';

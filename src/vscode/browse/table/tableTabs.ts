@@ -4,7 +4,7 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import type { CommandId } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
-import { rowContext } from '../../../protocol/table';
+import { rowContext } from '../../../protocol/tableMessages';
 import { handleForCaller, showLostRow } from '../../shared/commandRegistry';
 import { shownSource } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';

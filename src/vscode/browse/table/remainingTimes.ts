@@ -16,7 +16,7 @@ interface LeaseTime {
 }
 
 /** The times to live of the leases on screen. A watch does not report renewals, so they are read again every few seconds. */
-export class LeaseTimes implements Disposable {
+export class RemainingTimes implements Disposable {
   private known = new Map<bigint, LeaseTime>();
   private readonly ending = new AbortController();
   private isReading = false;
