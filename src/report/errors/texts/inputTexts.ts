@@ -67,7 +67,7 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t('Only a terminal can watch a table: omit "watch", and repeat the call later.');
           default:
             return l10n.t(
-              '--watch works only with the default output and -o wide: for JSON, use etcdscope watch -o jsonl.',
+              'A table can be watched only with the default output and -o wide: for JSON, use etcdscope watch -o jsonl.',
             );
         }
       },
@@ -117,7 +117,7 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t("Labels select among the objects of a type, as in pods -l app=web. '{0}' is no type.", name);
           case 'table':
             return l10n.t(
-              "-o wide and --watch require a type or an object, such as pods. For the key '{0}', use etcdscope get or etcdscope watch.",
+              "The options -o wide and --watch require a type or an object, such as pods. For the key '{0}', use etcdscope get or etcdscope watch.",
               name,
             );
           case 'scope':
