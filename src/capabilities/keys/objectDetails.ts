@@ -5,8 +5,8 @@ import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption
 import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
-import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
-import { namesSecret, shownPair, wholeObject } from '../../core/kubernetes/secrets/shownValue';
+import { isSecretText } from '../../core/kubernetes/secrets/secretText';
+import { wholeObject } from '../../core/kubernetes/secrets/shownValue';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
 import type { ObjectSummary } from '../../core/kubernetes/tables/tableLayout';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
@@ -27,6 +27,8 @@ export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> 
   readonly isTerminating?: boolean;
   /** The provider that encrypted it. */
   readonly encryptedBy?: string;
+  /** True for a Secret that is stored without encryption. */
+  readonly isPlaintextSecret?: boolean;
   /** True if it was decrypted to read the other details. */
   readonly isDecrypted?: boolean;
   /** True if it cannot be decoded, so that an API server can probably not read it either. */
@@ -64,12 +66,14 @@ export function detailsOfValue(
     typeof metadata.creationTimestamp === 'string' ? Date.parse(metadata.creationTimestamp) : Number.NaN;
   const generation = Number(metadata.generation ?? 0) > 1 ? String(metadata.generation) : undefined;
   const owner = controllerOf(metadata.ownerReferences);
+  const described = describeRegistryKey(key, etcdPrefixes);
   return {
     ...(Number.isFinite(createdAt) && { createdAt }),
     ...(generation !== undefined && { generation }),
     ...(owner !== undefined && { owner }),
     ...(typeof metadata.deletionTimestamp === 'string' && { isTerminating: true }),
-    ...readStatus(describeRegistryKey(key, etcdPrefixes), value),
+    ...(described?.what === 'secret' && { isPlaintextSecret: true }),
+    ...readStatus(described, value),
   };
 }
 
@@ -90,11 +94,7 @@ export function detailsOfPlainKey(
   etcdPrefixes: EtcdPrefixes,
 ): ObjectDetails | undefined {
   const text = (value.length <= maxPreviewBytes && textFromBytes(value)?.trimEnd()) || '';
-  const isShown =
-    /^\P{Cc}+$/u.test(text) &&
-    !isSecretByName(key, etcdPrefixes, value) &&
-    !namesSecret(text) &&
-    shownPair(undefined, text).after !== undefined;
+  const isShown = /^\P{Cc}+$/u.test(text) && !isSecretText(key, text, etcdPrefixes);
   return isShown || lease !== 0n
     ? { ...(isShown && { preview: text }), ...(lease !== 0n && { hasLease: true }) }
     : undefined;
@@ -123,5 +123,9 @@ export async function openDetails(
   }
   const { plaintext, protection } = await atRest.open(target, value, options);
   const details = detailsOfValue(key, plaintext, etcdPrefixes);
-  return protection?.kind === 'opened' ? { ...details, encryptedBy: protection.provider, isDecrypted: true } : details;
+  if (protection?.kind !== 'opened') {
+    return details;
+  }
+  const { isPlaintextSecret: _, ...others } = details ?? {};
+  return { ...others, encryptedBy: protection.provider, isDecrypted: true };
 }

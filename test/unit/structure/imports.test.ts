@@ -95,11 +95,12 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'objectDetails',
     'omittedObjects',
     'plannedWrites',
+    'timeToLive',
     'undoableWrite',
   ],
   recovery: ['logActivity/logProblems'],
   search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName', 'skippedValues'],
-  values: ['documentFormat', 'encodeDocument', 'reviewWrite', 'writeHazards'],
+  values: ['documentFormat', 'encodeDocument', 'putCapability', 'reviewWrite', 'writeHazards'],
 };
 
 /** The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the package. */
@@ -112,7 +113,7 @@ const loadedOnFirstUse = {
   ],
   'the schema': [
     'src/capabilities/knownRegistries',
-    'src/vscode/browse/readRowDetails',
+    'src/vscode/browse/live/liveLevel',
     'src/vscode/shared/connections/firstChange',
   ],
   'other large packages': [
