@@ -1,8 +1,9 @@
 /** Prints a table, and then a line for each change, as `kubectl get --watch` does. */
 
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
+import { EtcdscopeError } from '../../core/base/errors';
 import { onAbort } from '../../core/base/onAbort';
+import { endsConnection } from '../../core/etcd/live/followSpans';
 import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/live/liveRows';
 import type { RunContext } from '../capability';
 import { utcTimeText } from '../history/timeSpanTexts';
@@ -131,7 +132,7 @@ function throwIfEnded(freshness: Freshness): void {
     return;
   }
   const { readAt, error } = freshness;
-  if (readAt === undefined || hasCode(error, 'cluster.replaced', 'connection.closed')) {
+  if (readAt === undefined || endsConnection(error)) {
     throw error;
   }
 }

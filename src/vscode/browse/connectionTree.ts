@@ -269,6 +269,11 @@ export class ConnectionTree implements Disposable {
       listedRows: 0,
       refreshes: 0,
     };
+    if (level.parent !== parent) {
+      // A directory that has left the tree and returned is a new row.
+      level.parent = parent;
+      this.adopt(level, [...level.rows]);
+    }
     this.levels.delete(id);
     this.levels.set(id, level);
     return level;

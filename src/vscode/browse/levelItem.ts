@@ -93,8 +93,8 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
 }
 
 /** The characters of name and status that fit into a sidebar of the default width, five levels deep. */
-const rowWidth = 28;
-const minNameLength = 11;
+const rowWidth = 25;
+const minNameLength = 10;
 
 /** Returns the name of a key. If its state is bad, the middle is omitted, because VS Code would cut off the state instead. */
 function keyLabel({ name, details }: KeyNode): string {

@@ -22,7 +22,8 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   changed: () => decoration('●', l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
   deleted: () => decoration('D', l10n.t('Deleted'), 'disabledForeground'),
   terminating: () => decoration('T', l10n.t('Terminating'), 'editorWarning.foreground'),
-  unhealthy: () => decoration('!', l10n.t('Unhealthy'), 'list.errorForeground'),
+  // The status needs the room of a badge.
+  unhealthy: () => decoration(undefined, l10n.t('Unhealthy'), 'list.errorForeground'),
   plaintext: () => decoration('!', l10n.t('Not encrypted at rest'), 'list.warningForeground'),
   corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
 };
@@ -58,7 +59,7 @@ export class RowDecorations extends DisposableOwner {
   }
 }
 
-function decoration(badge: string, tooltip: string, color: string): vscode.FileDecoration {
+function decoration(badge: string | undefined, tooltip: string, color: string): vscode.FileDecoration {
   return new vscode.FileDecoration(badge, tooltip, new vscode.ThemeColor(color));
 }
 

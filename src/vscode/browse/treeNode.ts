@@ -15,7 +15,7 @@ import type { LevelPage } from '../../core/keyspace/listLevel';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
 
 export interface LoadedLevel {
-  readonly parent: ParentNode;
+  parent: ParentNode;
   rows: readonly LevelNode[];
   /** The first key of the rows if there are other rows before them; otherwise undefined. */
   start: Uint8Array | undefined;

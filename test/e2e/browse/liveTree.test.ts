@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
@@ -158,8 +158,10 @@ describe('a tree that follows what others write', () => {
     await treeRow(page, 'checkout-7d9f8c6b5d-x7k2p').waitFor();
     const crashed = { ...JSON.parse(objectAt(key)), status: { containerStatuses: [waiting] } };
     await somebodyElse.put(bytesFromText(key), bytesFromText(JSON.stringify(crashed)));
-    await treeRow(page, 'checko…x7k2p').getByText('CrashLoopBackOff').waitFor();
-    await treeRow(page, 'pods').locator('.monaco-icon-label[aria-label*="1 unhealthy"]').waitFor();
+    await treeRow(page, 'chec…x7k2p').getByText('CrashLoopBackOff').waitFor();
+    for (const parent of ['/registry', 'pods']) {
+      await eventually('the badge', async () => assert.equal(await readBadge(treeRow(page, parent)), '"1"'));
+    }
     await put('/registry/secrets/shop/token');
     await expandRow(treeRow(page, 'secrets'));
     await expandRow(treeRows(page).last());
@@ -195,6 +197,13 @@ describe('a tree that follows what others write', () => {
     await eventually('the watch to end', async () => assert.equal(await watchersOf(etcd), 0));
   });
 });
+
+/** VS Code draws a badge by a style. */
+function readBadge(row: Locator): Promise<string> {
+  return row
+    .locator('.monaco-icon-label')
+    .evaluate(label => label.ownerDocument.defaultView.getComputedStyle(label, '::after').content);
+}
 
 /** A stored object that the API server could read. */
 function objectAt(key: string, creationTimestamp?: string): string {

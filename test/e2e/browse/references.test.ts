@@ -72,7 +72,7 @@ describe('from a pod to what it depends on', () => {
       .waitFor();
     const texts = await treeTexts(page);
     web = texts.find(({ label }) => label.startsWith('web-'))?.label ?? '';
-    await waitForDescription(page, web, /^Running.* · \d+\w+/);
+    await waitForDescription(page, web, /^(?:Running.* · )?\d+\w+$/);
     await withWideSideBar(page, () => pictures('row details'));
   });
 

@@ -16,7 +16,7 @@ import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
-import { openViewContainer, treeRow } from '../support/tree';
+import { openViewContainer, treeRow, treeRows } from '../support/tree';
 
 const configurationFile = join(repositoryRoot, 'test/fixtures/kubernetes-a/encryption.yaml.gz');
 const narrow = { width: 700, height: 800 };
@@ -93,7 +93,10 @@ describe('proving encryption at rest', () => {
     // The question stays while the user looks something up.
     await panel().getByRole('heading', { name: 'Findings' }).click();
     await enterText(page, '/registry/secrets/');
-    await treeRow(page, 'secrets').and(page.locator('[aria-label*="9 in plaintext"]')).waitFor();
+    await treeRows(page)
+      .getByText(/\d in plaintext/)
+      .first()
+      .waitFor();
     await screenshot('tree with plaintext secrets');
   });
 

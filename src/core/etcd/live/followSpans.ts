@@ -84,11 +84,16 @@ async function followSpan(
   return { kind: 'refused' };
 }
 
+/** Returns true for an error after which the store is of no use. Its connection gets a new one, and its views get new rows. */
+export function endsConnection(error: unknown): boolean {
+  return hasCode(error, 'cluster.replaced', 'connection.closed');
+}
+
 function explainEnd(error: unknown): WatchEnd {
   if (hasCode(error, 'message.tooLarge', 'revision.tooFarBack')) {
     return { kind: 'flood' };
   }
-  if (!isEtcdscopeError(error) || hasCode(error, 'cluster.replaced', 'connection.closed')) {
+  if (!isEtcdscopeError(error) || endsConnection(error)) {
     return { kind: 'lost', error };
   }
   return { kind: 'refused' };

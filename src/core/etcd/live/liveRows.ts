@@ -7,7 +7,7 @@
  */
 import type { Disposable } from '../../base/disposable';
 import { Emitter } from '../../base/emitter';
-import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../../base/errors';
+import { EtcdscopeError, isOutage, throwIfAborted } from '../../base/errors';
 import { type KeyValue, later, noValue } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -17,7 +17,7 @@ import { walkSpans } from '../../keyspace/walkValues';
 import { pause } from '../abort';
 import type { Watchable } from '../watch/watchKeys';
 import type { WatchEvent } from '../watch/watchUpdate';
-import { followSpans } from './followSpans';
+import { endsConnection, followSpans } from './followSpans';
 import { type ListedKeys, readKeys, type ValueBudget } from './readKeys';
 
 export interface LiveRow<Cells> {
@@ -176,8 +176,7 @@ export class LiveRows<Cells> implements Disposable {
           return;
         }
         this.publish({ kind: 'stale', readAt: this.readAt, error });
-        // The connection gets a new store, and its views get new rows.
-        if (!store || hasCode(error, 'cluster.replaced', 'connection.closed')) {
+        if (!store || endsConnection(error)) {
           return;
         }
         await pause(retryPause, signal);
