@@ -3,7 +3,6 @@ import { dirname } from 'node:path';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedSnapshot } from '../../support/kubectlTables';
 import { assertAccessible } from '../support/accessibility';
-import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterText, quickInput, runCommand } from '../support/quickInput';
@@ -60,6 +59,7 @@ describe('from a login to the state of the Pods in a backup', () => {
     await panelPage(page).getByRole('textbox', { name: 'Filter' }).fill('oomkilled');
     await panelPage(page).getByText('ContainerCreating').waitFor({ state: 'hidden' });
     await panelPage(page).getByText('killed', { exact: true }).filter({ visible: true }).dblclick();
-    await waitForEditorText(page, 'name: killed');
+    // The table stays the active editor.
+    await page.locator('.view-line').filter({ hasText: 'name:\u00a0killed' }).first().waitFor();
   });
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, latin1FromBytes } from '../../../src/core/base/bytes';
-import { leaseText, prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
@@ -57,7 +57,7 @@ describe('the table as a browser', () => {
     const lease = await store.leases.grant(3600);
     await put('/app/mode', 'green');
     await put('/app/password', 'hunter2');
-    await put(`/app/jobs/${leaseText(lease)}`, '', lease);
+    await put(`/app/jobs/${lease.toString(16)}`, '', lease);
   });
   after(async () => {
     store?.close();

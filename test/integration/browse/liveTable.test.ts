@@ -173,8 +173,8 @@ describe('a live table', function () {
           'mode',
           'password',
           'leader',
-          `jobs/${leaseText(lease)}`,
-          `jobs/a/${leaseText(lease)}`,
+          `jobs/${lease.toString(16)}`,
+          `jobs/a/${lease.toString(16)}`,
         ]);
         const key = bytesFromText(`/app/${name}`);
         const value = bytesFromText(random.pick(['green', 'blue', '', 'long '.repeat(20)]));
