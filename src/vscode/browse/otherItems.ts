@@ -87,6 +87,7 @@ function describeDeleted(item: vscode.TreeItem, { rows }: DeletedNode): vscode.T
   item.label = l10n.t('{0} deleted', numberText(rows.length));
   item.tooltip = l10n.t('Keys that other clients have deleted in the last minute');
   item.iconPath = new vscode.ThemeIcon('trash', new vscode.ThemeColor('disabledForeground'));
+  item.accessibilityInformation = { label: item.label };
   item.collapsibleState = vscode.TreeItemCollapsibleState.Collapsed;
   item.contextValue = 'notice';
   return item;

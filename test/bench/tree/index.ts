@@ -26,7 +26,7 @@ export async function run([objects = '200000', seconds = '90']: readonly string[
   const link = await startTcpProxy(etcd.members[0]?.port ?? 0);
   const store = await openEtcd({ endpoints: etcd.endpoints });
   await fillLargeCluster(etcd.endpoints[0] ?? '', Number(objects), false);
-  const writes = await keepWriting(etcd.endpoints, 6);
+  const writes = await keepWriting(etcd.endpoints, 6, '/registry/leases/load/');
   link.delay(40);
   const connection = { id: 'far', name: 'far', endpoints: [`http://127.0.0.1:${link.port}`], connectOnStart: true };
   try {
