@@ -45,6 +45,8 @@ import { packedTextsOf } from '../../src/core/kubernetes/layers/packedTexts';
 import { textOfMessage } from '../../src/core/kubernetes/messages/messageDocument';
 import { fitOf } from '../../src/core/kubernetes/messages/messageFit';
 import { registryOf } from '../../src/core/kubernetes/messages/messageRegistry';
+import { formatOneLineJson } from '../../src/core/kubernetes/plainJson/formatJson';
+import { mergeJson } from '../../src/core/kubernetes/plainJson/mergeJson';
 import { findReferences } from '../../src/core/kubernetes/references/findReferences';
 import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '../../src/core/kubernetes/registryPath';
@@ -195,6 +197,20 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text => {
       const decoded = decodeValue(key, bytesFromText(JSON.stringify(configMap({ text }))));
       encodeEdit(decoded, JSON.stringify(configMap({ text, a: 'b' })), 'json');
+    },
+  },
+  {
+    name: 'plain JSON, formatted',
+    limit: rendered,
+    run: text => formatOneLineJson(decodeValue(key, bytesFromText(text))),
+  },
+  {
+    name: 'plain JSON, merged',
+    limit: inThread,
+    run: text => {
+      const value =
+        decodeValue(key, bytesFromText(`[[${text}]]`)).format === 'json' ? `[${text}]` : JSON.stringify(text);
+      return mergeJson(`{"a":${value}}`, `{"a":${value},"b":${value}}`, `{\n "a":${value},\n "c":1\n}`);
     },
   },
   { name: 'edit in JSON', limit: inThread, run: text => attempt(() => encodeEdit(stored, text, 'json')) },

@@ -4,14 +4,17 @@ import { type ChangePath, pathText } from '../secrets/shownValue';
 import { compareObjects, nameOfElement } from './fieldChanges';
 
 /** The changes that a user and a different client made to the same object. Fields are named as in `spec.replicas`. */
-export interface MergedChanges {
-  /** Has the changes of both, and the values of `mine` for the conflicts. */
-  readonly object: JsonObject;
+export interface ChangedFields {
   /** The fields that both changed, to different values. */
   readonly conflicts: readonly string[];
   /** The paths of the conflicts that the other client removed. They return as a whole. */
   readonly removed: readonly string[];
   readonly mine: readonly string[];
+}
+
+export interface MergedChanges extends ChangedFields {
+  /** Has the changes of both, and the values of `mine` for the conflicts. */
+  readonly object: JsonObject;
 }
 
 interface Conflict {
@@ -22,7 +25,7 @@ interface Conflict {
 type Value = JsonValue | undefined;
 
 /** Maximum number of changed fields to name. */
-const maxNamed = 100;
+export const maxNamed = 100;
 
 /** Applies the changes from `before` to `mine` to `theirs`. */
 export function mergeChanges(before: JsonObject, mine: JsonObject, theirs: JsonObject): MergedChanges {
@@ -136,7 +139,7 @@ function elementsOf(list: Value): Elements | undefined {
 }
 
 /** Returns the names of both lists. Those that only `own` has follow the name that precedes them there. */
-function namesInOrder(own: readonly string[], other: Elements): readonly string[] {
+export function namesInOrder(own: readonly string[], other: ReadonlyMap<string, unknown>): readonly string[] {
   const first: string[] = [];
   const following = new Map([...other.keys()].map(name => [name, [name]]));
   let names = first;
@@ -151,7 +154,8 @@ function namesInOrder(own: readonly string[], other: Elements): readonly string[
   return [first, ...following.values()].flat();
 }
 
-function isSameOrder(before: Elements, after: Elements): boolean {
+/** Returns true if the names that both have are in the same order. */
+export function isSameOrder(before: ReadonlyMap<string, unknown>, after: ReadonlyMap<string, unknown>): boolean {
   const kept = [...after.keys()].filter(name => before.has(name));
   return [...before.keys()].filter(name => after.has(name)).every((name, index) => name === kept[index]);
 }

@@ -17,6 +17,9 @@ import { isPacked } from '../layers/unpackValue';
 import type { MessageText } from '../messages/messageDocument';
 import type { MessageType } from '../messages/messageType';
 import type { SchemaFile } from '../messages/readSchemaFile';
+import { findOneLineJson, formatJson } from '../plainJson/formatJson';
+import { type MergedJson, mergeJson } from '../plainJson/mergeJson';
+import { writeJsonLike } from '../plainJson/writeJsonLike';
 import { findReferences, type LocatedReferences, maxLocated } from '../references/findReferences';
 import type { EtcdPrefixes } from '../registryPath';
 import { renderEntry } from '../render/renderEntry';
@@ -92,6 +95,29 @@ export async function renderInThread(
   return decoded.value.length <= maxRenderedAtOnce
     ? (language === 'json' ? renderJson : renderYaml)(decoded, options)
     : callThread('render', copied(decoded.value), language, options);
+}
+
+/** Like `formatOneLineJson`, but formats long texts in a thread. Also returns undefined if that takes too much time or memory. */
+export async function formatOneLineJsonInThread(decoded: DecodedValue): Promise<string | undefined> {
+  const text = findOneLineJson(decoded);
+  if (text === undefined) {
+    return undefined;
+  }
+  return text.length <= maxRenderedAtOnce ? formatJson(text) : unlessTooLarge(callThread('formatJson', text));
+}
+
+/** Like `writeJsonLike`, but parses long texts in a thread. @throws {EditError} `tooLarge`. */
+export async function writeJsonLikeInThread(...texts: Parameters<typeof writeJsonLike>): Promise<string> {
+  return texts.every(({ length }) => length <= maxAtOnce)
+    ? writeJsonLike(...texts)
+    : callThread('writeJsonLike', ...texts);
+}
+
+/** Like `mergeJson`, but parses long texts in a thread. Also returns undefined if that takes too much time or memory. */
+export async function mergeJsonInThread(...texts: Parameters<typeof mergeJson>): Promise<MergedJson | undefined> {
+  return texts.every(({ length }) => length <= maxAtOnce)
+    ? mergeJson(...texts)
+    : unlessTooLarge(callThread('mergeJson', ...texts));
 }
 
 /** Like `renderEntry`, but renders large values in a thread, and those that can unpack to large ones. */

@@ -15,6 +15,9 @@ import { decodeContent } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { encodeMessageText, textOfMessage } from '../messages/messageDocument';
 import { readSchemaFile } from '../messages/readSchemaFile';
+import { formatJson } from '../plainJson/formatJson';
+import { mergeJson } from '../plainJson/mergeJson';
+import { writeJsonLike } from '../plainJson/writeJsonLike';
 import { findReferences } from '../references/findReferences';
 import type { EtcdPrefixes } from '../registryPath';
 import { renderEntry } from '../render/renderEntry';
@@ -54,6 +57,9 @@ const calls = {
   encodeNew,
   findBrokenText,
   findReferences,
+  formatJson,
+  mergeJson,
+  writeJsonLike,
   packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
   // An error would lose its facts on the way.
   readSchemaFile: (path: string) => readSchemaFile(path).catch(({ facts }: EtcdscopeError) => ({ facts })),
