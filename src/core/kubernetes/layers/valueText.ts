@@ -1,11 +1,12 @@
 import type { DecodedValue } from '../decodedValue';
+import { formatOneLineJson } from '../plainJson/formatJson';
 import { renderYaml } from '../render/renderValue';
 import { mayBeEncodedText } from '../text/encodedText';
 
 /**
- * Returns the text that the document of a key shows, which is also what a search finds: stored text as it is, Kubernetes objects as YAML
- * without their managedFields, and the fields of protobuf messages. Compressed values and those in base64 are unpacked. Empty for other
- * binary values.
+ * Returns the text that the document of a key shows, which is also what a search finds: stored text as it is, JSON on several lines,
+ * Kubernetes objects as YAML without their managedFields, and the fields of protobuf messages. Compressed values and those in base64 are
+ * unpacked. Empty for other binary values.
  *
  * `packLike` returns the bytes to store for an edited text.
  */
@@ -14,7 +15,10 @@ export function textOfContent(decoded: DecodedValue): string {
     // The first line of the document describes the value, and the second one is empty.
     return `\n\n${renderYaml(decoded)}`;
   }
-  return isKubernetesObject(decoded) ? renderYaml(decoded, { hideManagedFields: true }) : (decoded.text ?? '');
+  if (isKubernetesObject(decoded)) {
+    return renderYaml(decoded, { hideManagedFields: true });
+  }
+  return formatOneLineJson(decoded) ?? decoded.text ?? '';
 }
 
 /** Returns the YAML of an object without the escapes of its quoted strings, in the same lines; empty if it has none. */

@@ -1,4 +1,5 @@
-import { textMatches } from './textMatches';
+import { followPositions } from '../plainJson/formatJson';
+import { type TextMatch, textMatches } from './textMatches';
 import { withTimeLimit } from './textPattern';
 import type { TextQuery } from './valueQuery';
 
@@ -24,6 +25,13 @@ export interface FoundLines {
   readonly isNotText?: true;
 }
 
+/** The text of a document. */
+export interface SearchedText {
+  readonly text: string;
+  /** The stored line, if the text is JSON that was formatted. A query can be copied from either. */
+  readonly storedJson?: string | undefined;
+}
+
 /** The maximum number of lines of a value. */
 export const maxLines = 20;
 const maxMatches = 1000;
@@ -43,15 +51,30 @@ export class LineMatcher {
    * Returns the lines of each text; undefined if a regular expression takes too long.
    * @param maxMilliseconds the time for a regular expression.
    */
-  match(texts: readonly string[], maxMilliseconds: number): readonly FoundLines[] | undefined {
+  match(texts: readonly SearchedText[], maxMilliseconds: number): readonly FoundLines[] | undefined {
     const matchAll = () => texts.map(text => this.linesIn(text));
     return this.query.kind === 'regularExpression' ? withTimeLimit(matchAll, maxMilliseconds) : matchAll();
   }
 
-  private linesIn(text: string): FoundLines {
+  /** Yields the matches of the stored JSON where the text shows them. If there are none, yields those of the text. */
+  private *locateMatches({ text, storedJson = '' }: SearchedText): Iterable<Pick<TextMatch, 'start' | 'end'>> {
+    const positionInText = followPositions(storedJson, text);
+    let isFound = false;
+    for (const { start, end } of this.matchesIn(storedJson)) {
+      isFound = true;
+      // The text can have whitespace before the first character.
+      yield { start: Math.max(0, positionInText(start + 1) - 1), end: positionInText(end) };
+    }
+    if (!isFound) {
+      yield* this.matchesIn(text);
+    }
+  }
+
+  private linesIn(searched: SearchedText): FoundLines {
+    const { text } = searched;
     const lines: FoundLine[] = [];
     let [count, line, lineStart] = [0, 0, 0];
-    for (const { start: index, end: matchEnd } of this.matchesIn(text)) {
+    for (const { start: index, end: matchEnd } of this.locateMatches(searched)) {
       count++;
       if (count === maxMatches) {
         break;

@@ -1,3 +1,4 @@
+import { findNodeAtLocation, parseTree } from 'jsonc-parser';
 import { emptyBytes, textFromBytes } from '../../base/bytes';
 import { corruptedAt } from '../corruption';
 import type { DecodedValue } from '../decodedValue';
@@ -6,6 +7,7 @@ import { isJsonObject, withValueAt } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent, unescapedYaml } from '../layers/valueText';
+import { findOneLineJson } from '../plainJson/formatJson';
 import { hasEnvelope } from '../protobuf/envelope';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
@@ -87,7 +89,11 @@ function matchTexts(
   const secrets = decoded.map(each => textOfSecret(each, maxUnpacked));
   const texts = decoded.flatMap((each, index) => {
     const shown = textOfContent(each);
-    return [shown, isKubernetesObject(each) ? unescapedYaml(shown) : '', secrets[index] ?? ''];
+    return [
+      { text: shown, storedJson: findOneLineJson(each) },
+      { text: isKubernetesObject(each) ? unescapedYaml(shown) : '' },
+      { text: secrets[index] ?? '' },
+    ];
   });
   const found = matcher.match(texts, maxMilliseconds);
   return (
@@ -130,20 +136,20 @@ function matchFields(
     const found = fieldsThatMatch(isSecret ? { ...object, data: Object.fromEntries(texts) } : (object ?? null), query);
     return foundLines(found, () => linesInDocument(decoded, found));
   }
-  const inObject = object === undefined ? undefined : fieldsThatMatch(object, query);
-  if (inObject && (inObject.length === 0 || !text.trimEnd().includes('\n'))) {
-    return foundLines(inObject, () => []);
+  if (object !== undefined) {
+    const found = fieldsThatMatch(object, query);
+    return foundLines(found, () => linesInJson(textOfContent(decoded), found));
   }
   const lines: FoundLine[] = [];
   let [count, start] = [0, 0];
-  for (const document of inObject ? [text] : text.split(/^(?=---\s)/m)) {
-    if (inObject || mayHaveField(document, query.path)) {
+  for (const document of text.split(/^(?=---\s)/m)) {
+    if (mayHaveField(document, query.path)) {
       const relevant = relevantLines(document, query.path);
       if (!mayParse(relevant)) {
         return undefined;
       }
       const located = locateFields(relevant);
-      const found = inObject ?? (located && fieldsThatMatch(located.object, query));
+      const found = located && fieldsThatMatch(located.object, query);
       if (!found) {
         return undefined;
       }
@@ -173,14 +179,22 @@ function foundLines(found: readonly FoundField[], numbersOf: () => readonly numb
   return { lines, count: found.length };
 }
 
-/** Returns the lines of the first fields in a text. */
+/** Returns the lines of the first fields in JSON. */
+function linesInJson(text: string, found: readonly FoundField[]): readonly number[] {
+  const root = parseTree(text);
+  return found.slice(0, maxLines).map(({ path }) => lineAt(text, root && findNodeAtLocation(root, [...path])?.offset));
+}
+
+function lineAt(text: string, offset = 0): number {
+  return text.slice(0, offset).split('\n').length - 1;
+}
+
+/** Returns the lines of the first fields in YAML. */
 function linesInText(text: string, places: readonly FieldPlace[], found: readonly FoundField[]): readonly number[] {
   const starts = new Map(
     places.filter(({ isFieldName }) => !isFieldName).map(({ path, start }) => [JSON.stringify(path), start]),
   );
-  return found
-    .slice(0, maxLines)
-    .map(({ path }) => text.slice(0, starts.get(JSON.stringify(path)) ?? 0).split('\n').length - 1);
+  return found.slice(0, maxLines).map(({ path }) => lineAt(text, starts.get(JSON.stringify(path))));
 }
 
 /**

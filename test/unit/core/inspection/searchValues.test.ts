@@ -80,7 +80,7 @@ describe('searchValues', () => {
   it('finds text in stored text, with its lines', async () => {
     assert.deepEqual(await text('host'), [
       ['/app/config', ['0: [host]: db.old.example', '2: [HOST]: other'], 2],
-      ['/app/json', ['0: {"port": 5432, "[host]s": ["a", "b"]}'], 1],
+      ['/app/json', ['2:   "[host]s": ['], 1],
     ]);
     assert.deepEqual(await text('HOST', true), [['/app/config', ['2: [HOST]: other'], 1]]);
   });
@@ -170,7 +170,7 @@ describe('searchValues', () => {
     ]);
     assert.deepEqual(await search(parseFieldQuery('port >= 5432')), [
       ['/app/config', ['1: [port: 5432]'], 1],
-      ['/app/json', ['0: [port: 5432]'], 1],
+      ['/app/json', ['1: [port: 5432]'], 1],
     ]);
     assert.deepEqual(await keys('metadata.labels.app.kubernetes.io/name = api'), ['/registry/deployments/shop/api']);
     assert.deepEqual(await search(parseFieldQuery('data.password = hunter22')), [['/registry/secrets/shop/db', [], 1]]);
@@ -333,7 +333,7 @@ describe('searchValues', () => {
       ['/app/secret', secret],
       ['/collectors/ring', Buffer.from(ring, 'base64')],
     ];
-    const line = '0: {"flags":{"[checkout]":"beta"}}';
+    const line = '2:     "[checkout]": "beta"';
     assert.deepEqual(await search({ kind: 'text', text: 'checkout' }, stored), [
       ['/app/flags', [line], 1],
       ['/app/flags64', [line], 1],
