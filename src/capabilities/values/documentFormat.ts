@@ -20,7 +20,7 @@ export interface ObjectForm {
   readonly messageType?: MessageType;
   /** The encoding of a text that is not UTF-8, by its name in VS Code. Only the user can know it. */
   readonly encoding?: string;
-  /** True to show a value as it is stored, although it is packed. */
+  /** True to show a value as it is stored, although it is packed, or JSON on one line. */
   readonly isStored?: boolean;
   /** True for a text that the user wrote, until it is rendered again: it can lack what the save has added, such as a uid. */
   readonly isTyped?: boolean;

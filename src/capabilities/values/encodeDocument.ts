@@ -9,9 +9,10 @@ import type { DecodedValue, LayerKind } from '../../core/kubernetes';
 import { kubernetesTime, withManager } from '../../core/kubernetes/blame/withManager';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { type MergedChanges, mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
+import { type ChangedFields, mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
 import { bytesFromNotation } from '../../core/kubernetes/encode/notation';
 import { packValue, unpackValue } from '../../core/kubernetes/layers/unpackValue';
+import { findPlainJson } from '../../core/kubernetes/plainJson/formatJson';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { renderJson } from '../../core/kubernetes/render/renderValue';
 import { wholeObject } from '../../core/kubernetes/secrets/shownValue';
@@ -21,6 +22,8 @@ import {
   encodeMessageTextInThread,
   encodeNewInThread,
   findBrokenTextInThread,
+  mergeJsonInThread,
+  writeJsonLikeInThread,
 } from '../../core/kubernetes/thread';
 import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../core/writes/concurrentChanges';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
@@ -45,6 +48,8 @@ export interface DocumentText {
   readonly entry?: ShownEntry | undefined;
   /** What the value is packed in whose content the text is, from the outside in. Absent for a text that is stored as it is. */
   readonly layers?: readonly LayerKind[] | undefined;
+  /** True if the text is plain JSON that was formatted for the editor. It is saved in the style of the stored value. */
+  readonly isFormatted?: boolean | undefined;
   /**
    * True if the text is from an editor, which determines the line endings. Other extensions write exactly the bytes that they
    * intend.
@@ -190,9 +195,9 @@ async function encodeContent(
   return encodeText(document, decoded);
 }
 
-/** Returns the bytes of a text that is stored as it is, unless it breaks the format of the one that it replaces. */
+/** Returns the bytes of a text that is stored as text, unless it breaks the format of the one that it replaces. */
 async function encodeText(
-  { target, content, isFromEditor = false, mayBeBroken = false }: DocumentText,
+  { target, content, isFormatted = false, isFromEditor = false, mayBeBroken = false }: DocumentText,
   decoded: DecodedValue | undefined,
 ): Promise<Uint8Array> {
   const edited = decodeValue(target.key, content);
@@ -201,6 +206,9 @@ async function encodeText(
   }
   if (decoded?.format === 'json' && edited.format !== 'json') {
     throw invalid(target, 'badJson', positionOfByte(content, edited.problem?.offset ?? 0));
+  }
+  if (isFormatted && decoded?.format === 'json' && decoded.text !== undefined) {
+    return bytesFromText(await writeJsonLikeInThread(decoded.text, edited.text));
   }
   const storedText = decoded ? textFromBytes(decoded.value) : '';
   // JSON was checked above.
@@ -222,7 +230,7 @@ export interface ValueEdit {
   readonly edited: Uint8Array;
 }
 
-export interface MergedDocument extends Omit<MergedChanges, 'object'> {
+export interface MergedDocument extends ChangedFields {
   /** The current value with the changes of the user, also in the fields that both have changed. */
   readonly value: Uint8Array;
   readonly lifecycle: LifecycleChange | undefined;
@@ -230,33 +238,68 @@ export interface MergedDocument extends Omit<MergedChanges, 'object'> {
   readonly isStatusUpdate: boolean;
 }
 
+/** The value that an edit is applied to. */
+export interface CurrentValue {
+  readonly plaintext: Uint8Array;
+  /** True if the key was deleted and created again since the base of the edit. */
+  readonly isRecreated: boolean;
+}
+
+/** The contents of an edit's base, of its result, and of the current value. */
+type MergedContents = readonly [before: DecodedValue, mine: DecodedValue, theirs: DecodedValue];
+
 /**
- * Applies an edit of a Kubernetes object to its current value. Returns undefined unless all are objects of the same version and kind.
- * @param current Decrypted.
+ * Applies an edit to the current value, field by field. Returns undefined unless all three values are plain JSON, or Kubernetes objects
+ * of the same version and kind.
  * @throws EditError if the result cannot be stored.
  */
 export async function mergeDocument(
   { layers, target: { key } }: Pick<DocumentText, 'layers' | 'target'>,
   { base, edited }: ValueEdit,
-  current: Uint8Array,
+  { plaintext, isRecreated }: CurrentValue,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<MergedDocument | undefined> {
   const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
-  const stored = decode(current);
+  const contents: MergedContents = [decode(base), decode(edited), decode(plaintext)];
+  const merged = (await mergeObjects(key, contents, etcdPrefixes)) ?? (await mergePlainJson(contents, isRecreated));
+  return merged && layers ? { ...merged, value: await packValue(merged.value, layers, plaintext) } : merged;
+}
+
+async function mergeObjects(
+  key: Uint8Array,
+  contents: MergedContents,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<MergedDocument | undefined> {
+  const [, , stored] = contents;
   const isSameType = ({ apiVersion, kind }: DecodedValue) => apiVersion === stored.apiVersion && kind === stored.kind;
-  const [before, mine, theirs] = [decode(base), decode(edited), stored].map(decoded =>
+  const [before, mine, theirs] = contents.map(decoded =>
     chooseEditMode(key, decoded, etcdPrefixes) === 'object' && isSameType(decoded) ? wholeObject(decoded) : undefined,
   );
   if (!before || !mine || !theirs) {
     return undefined;
   }
   const { object, ...changes } = mergeChanges(before, mine, theirs);
-  const value = await encodeEditInThread(stored, renderJson({ ...stored, object }), 'json', { key, etcdPrefixes });
   return {
     ...changes,
-    value: layers ? await packValue(value, layers, current) : value,
+    value: await encodeEditInThread(stored, renderJson({ ...stored, object }), 'json', { key, etcdPrefixes }),
     lifecycle: findLifecycleChange(before, theirs),
     isStatusUpdate: isSameExceptStatus(before, theirs),
+  };
+}
+
+/** Plain JSON has no uid, so only its key shows that it was replaced, such as the record of a lock by that of the next holder. */
+async function mergePlainJson(contents: MergedContents, isRecreated: boolean): Promise<MergedDocument | undefined> {
+  const [before, mine, theirs] = contents.map(findPlainJson);
+  const merged = before && mine && theirs && (await mergeJsonInThread(before, mine, theirs));
+  if (!merged) {
+    return undefined;
+  }
+  const { text, ...changes } = merged;
+  return {
+    ...changes,
+    value: bytesFromText(text),
+    lifecycle: isRecreated ? 'replaced' : undefined,
+    isStatusUpdate: false,
   };
 }
 

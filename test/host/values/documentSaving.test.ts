@@ -317,6 +317,62 @@ describe('saving documents', function () {
       assert.equal(valueText(await cluster.get('/lonely/deep/deleted')), 'edit');
     });
 
+    describe('of plain JSON', () => {
+      const stored = (host: string, port: number, tags = '1.0') =>
+        `{"host": "${host}", "port": ${port}, "tags": [${tags}]}\n`;
+      const editPort = async (key: string) => {
+        await cluster.put(key, stored('a', 1));
+        const document = await openEditor(uriOf(key));
+        await typeText(document, document.getText().replace('"port": 1', '"port": 2'));
+        return document;
+      };
+
+      it('merges different fields without a question, and shows the result', async () => {
+        const document = await editPort('/json/merged');
+        await cluster.put('/json/merged', stored('b', 1));
+        assert.equal(await document.save(), true);
+        assert.equal(valueText(await cluster.get('/json/merged')), stored('b', 2));
+        await eventually('the merged text', () => assert.match(document.getText(), /"host": "b",\n {2}"port": 2,/));
+      });
+
+      it('names a list that both have changed', async function () {
+        const document = await editPort('/json/list');
+        await typeText(document, document.getText().replace('1.0', '1.0, 2'));
+        await cluster.put('/json/list', stored('b', 1, '0, 1.0'));
+        const { dialogs } = await answering(this, ['Apply My Changes'], async () => document.save());
+        assert.match(dialogs[0]?.detail ?? '', /Changed by both: tags\n/);
+        assert.equal(valueText(await cluster.get('/json/list')), stored('b', 2, '1.0, 2'));
+      });
+
+      it('asks if the key was deleted and created again', async function () {
+        const document = await editPort('/json/replaced');
+        await cluster.store.delete(bytes('/json/replaced'));
+        await cluster.put('/json/replaced', stored('b', 1));
+        const { dialogs } = await answering(this, ['Apply My Changes'], async () => document.save());
+        assert.match(dialogs[0]?.message ?? '', /deleted and created again/);
+        assert.match(dialogs[0]?.detail ?? '', /You changed: port\n/);
+        assert.equal(valueText(await cluster.get('/json/replaced')), stored('b', 2));
+      });
+
+      it('creates a deleted key again in its former style', async function () {
+        const document = await editPort('/json/deleted');
+        await cluster.store.delete(bytes('/json/deleted'));
+        await answering(this, ['Create Again'], async () => document.save());
+        assert.equal(valueText(await cluster.get('/json/deleted')), stored('a', 2));
+      });
+
+      it('reverts to the formatted text, also of a packed value', async () => {
+        for (const [index, value] of [stored('a', 1), btoa(stored('a', 1))].entries()) {
+          await cluster.put(`/json/reverted${index}`, value);
+          const document = await openEditor(uriOf(`/json/reverted${index}`));
+          const text = document.getText();
+          await typeText(document, '{}');
+          await vscode.commands.executeCommand('workbench.action.files.revert');
+          await eventually('the formatted text', () => assert.equal(document.getText(), text));
+        }
+      });
+    });
+
     it('says that a key is created again without its lease', async function () {
       const createAgain = async (key: string, remove: (lease: string) => Promise<unknown>) => {
         const lease = (await cluster.etcd.etcdctl(['lease', 'grant', '600'])).split(' ')[1] ?? '';

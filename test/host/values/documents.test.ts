@@ -45,16 +45,16 @@ describe('documents', function () {
       await eventually('the language of values', () => assert.equal(document.languageId, 'etcd-value'));
     });
 
-    it('shows JSON as it is stored, not reformatted, as JSON whatever the key is called', async () => {
+    it('shows JSON formatted, in its stored order, as JSON whatever the key is called', async () => {
       await cluster.put('/open/json', '{"b":1,   "a":[]}');
       const document = await openEditor(uriOf('/open/json'));
-      assert.equal(document.getText(), '{"b":1,   "a":[]}');
+      assert.equal(document.getText(), '{\n  "b": 1,\n  "a": []\n}\n');
       await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
     });
 
     it('shows a value with a credential exactly, in a language that protects it', async () => {
       for (const [name, text, language] of [
-        ['settings', '{"db":{"pass":"correct-horse"}}', 'etcd-secret-json'],
+        ['settings', '{\n"db":{"pass":"correct-horse"}}', 'etcd-secret-json'],
         ['app.ini', '[mail]\nurl = smtps://me:correct-horse@mail.example\n', 'etcd-value'],
       ] as const) {
         await cluster.put(`/open/${name}`, text);
@@ -108,7 +108,7 @@ describe('documents', function () {
 
     it('shows more brackets than VS Code can show as a hex dump', async () => {
       // Harmless: VS Code shows so many within a second.
-      await cluster.put('/open/brackets.json', `[${'[],'.repeat(26_000)}0]`);
+      await cluster.put('/open/brackets.json', `[\n${'[],'.repeat(26_000)}0]`);
       const document = await openEditor(uriOf('/open/brackets.json'));
       assert.match(document.lineAt(0).text, /hex dump/);
       await eventually('the language of hex dumps', () => assert.equal(document.languageId, 'etcd-binary'));

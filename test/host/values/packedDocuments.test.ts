@@ -50,24 +50,25 @@ describe('documents of packed and encoded values', function () {
     const json = '{"mode": "blue"}';
     await cluster.put('/packed/json', bytesFromText(gzipSync(json).toString('base64')));
     const document = await openEditor(uriOf('/packed/json'));
-    assert.equal(document.getText(), json);
+    const formatted = (mode: string) => `{\n  "mode": "${mode}"\n}\n`;
+    assert.equal(document.getText(), formatted('blue'));
     await eventually('the language JSON', () => assert.equal(document.languageId, 'json'));
     const before = await cluster.get('/packed/json');
     await type(document, `${json} `);
-    await type(document, json);
+    await type(document, formatted('blue'));
     assert.equal(await document.save(), true);
     assert.deepEqual(await cluster.get('/packed/json'), before);
-    await type(document, '{"mode": "green"}');
+    await type(document, formatted('green'));
     assert.equal(await document.save(), true);
     assert.equal(
       gunzipSync(Buffer.from(String(await stored('/packed/json')), 'base64')).toString(),
       '{"mode": "green"}',
     );
-    assert.equal(document.getText(), '{"mode": "green"}');
+    assert.equal(document.getText(), formatted('green'));
   });
 
   it('are compressed again with Zstandard @packaged', async () => {
-    await cluster.put('/packed/zstandard', await packWithPackage(bytesFromText('{"mode": "blue"}')));
+    await cluster.put('/packed/zstandard', await packWithPackage(bytesFromText('{"mode":"blue"}')));
     const document = await openEditor(uriOf('/packed/zstandard'));
     const json = JSON.stringify({ mode: 'green'.repeat(1000) });
     await type(document, json);
@@ -122,7 +123,18 @@ describe('documents of packed and encoded values', function () {
     assert.equal(await document.save(), true);
     assert.equal(String(await stored('/packed/base64')), 'eyJhIjoxfQ==');
     await openAs('/packed/base64', 'Content');
-    await eventually('the content', () => assert.equal(document.getText(), '{"a":1}'));
+    await eventually('the content', () => assert.equal(document.getText(), '{\n  "a": 1\n}\n'));
+  });
+
+  it('show JSON on its stored line if the user prefers it, and save its whitespace', async () => {
+    await cluster.put('/plain/line', '{"a":1}');
+    const document = await openAs('/plain/line', 'As Stored');
+    await eventually('the stored text', () => assert.equal(document.getText(), '{"a":1}'));
+    await type(document, '{ "a": 1 }');
+    assert.equal(await document.save(), true);
+    assert.equal(String(await stored('/plain/line')), '{ "a": 1 }');
+    await openAs('/plain/line', 'Formatted');
+    await eventually('the formatted text', () => assert.equal(document.getText(), '{\n  "a": 1\n}\n'));
   });
 
   it('show text in the encoding that the user chooses, and save it in the same', async () => {

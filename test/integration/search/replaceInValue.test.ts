@@ -220,6 +220,13 @@ describe('replacing a text in values', () => {
     assert.equal(await result('\\/v2', '/v4'), stored.replace('\\/v2', '/v4'));
   });
 
+  it('replaces in JSON what is stored and what its document shows, and keeps its style', async () => {
+    const stored = '{"port":80,"id":9007199254740993}\n';
+    for (const text of ['"port":80', '"port": 80']) {
+      assert.equal(await written('/app/web', stored, [change(text, `${text}80`)]), stored.replace('80', '8080'));
+    }
+  });
+
   it('keeps the bytes of everything else, and of the places that the user leaves out', async () => {
     const stored = '\ufeffold\r\nsame\nold';
     const name = hexFromBytes(bytesFromText('/mixed'));

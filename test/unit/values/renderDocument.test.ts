@@ -16,7 +16,7 @@ async function render(value: Uint8Array | string, inForm: Partial<ObjectForm> = 
 
 describe('renderValue', () => {
   it('shows what may be saved byte for byte', async () => {
-    for (const value of ['', 'text\r\n\n', '\ufeffmarked', '{"a": 1.50,\n "b": [ ]}', ' [1]\n', '{not json}']) {
+    for (const value of ['', 'text\r\n\n', '\ufeffmarked', '{"a": 1.50,\n "b": [ ]}', ' [\n1]\n', '{not json}']) {
       const { content, isEditable } = await render(value);
       assert.equal(isEditable, true, value);
       assert.deepEqual(Buffer.from(content), Buffer.from(value));

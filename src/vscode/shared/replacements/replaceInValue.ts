@@ -27,7 +27,12 @@ import type { Replacement } from '../../../core/kubernetes/search/replaceText';
 import type { TextQuery } from '../../../core/kubernetes/search/valueQuery';
 import { isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
 import { containsSecretObject, isSecretByName } from '../../../core/kubernetes/secrets/secretKeys';
-import { renderInThread, replacementsInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
+import {
+  formatOneLineJsonInThread,
+  renderInThread,
+  replacementsInThread,
+  textOfMessageInThread,
+} from '../../../core/kubernetes/thread';
 
 const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };
 
@@ -101,8 +106,7 @@ async function replaceInValue(
   if (shown === undefined) {
     return 'notText';
   }
-  const text = shown.replace(/^\ufeff/, '');
-  const matches = await matchesIn(text);
+  const { text, matches, isFormatted } = await findMatches(shown, form ? undefined : decoded, matchesIn);
   if (!matches) {
     return 'skipped';
   }
@@ -114,11 +118,24 @@ async function replaceInValue(
     // The text of a message lacks the fields that its type does not have.
     return message?.lostField === undefined ? undefined : 'notText';
   }
-  const planned = { connectionId, keyValue, content, layers, text, replacements: matches, form };
+  const planned = { connectionId, keyValue, content, layers, text, replacements: matches, form, isFormatted };
   if (isSecret(planned, decoded, etcdPrefixes)) {
     return 'secret';
   }
   return isEditable(message, mode) ? replaceMatches(planned, decoded, etcdPrefixes, isWanted) : 'refused';
+}
+
+/**
+ * Finds the places to replace as the search does: JSON on one line is searched as it is stored, and formatted if that has no match.
+ * @param content Undefined if the text is rendered from an object or a message.
+ */
+async function findMatches(shown: string, content: DecodedValue | undefined, matchesIn: ReplacerContext['matchesIn']) {
+  const text = shown.replace(/^\ufeff/, '');
+  const matches = await matchesIn(text);
+  const formatted = content && matches?.length === 0 ? await formatOneLineJsonInThread(content) : undefined;
+  return formatted === undefined
+    ? { text, matches, isFormatted: false }
+    : { text: formatted, matches: await matchesIn(formatted), isFormatted: true };
 }
 
 function chooseObjectForm(messageType: MessageType | undefined, isObject: boolean): ObjectForm | undefined {
@@ -199,6 +216,8 @@ interface PlannedText {
   readonly text: string;
   /** Absent if the content itself is text. */
   readonly form?: ObjectForm;
+  /** True if the text is JSON that was formatted. */
+  readonly isFormatted: boolean;
   readonly replacements: readonly Replacement[];
 }
 
@@ -208,14 +227,14 @@ async function encodeReplaced(
   decoded: DecodedValue,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<{ readonly value?: Uint8Array; readonly names: readonly Replacement[] }> {
-  const { connectionId, keyValue, layers, form } = planned;
+  const { connectionId, keyValue, layers, form, isFormatted } = planned;
   const { key, value } = keyValue;
   const { text, places } = replaceAll(planned);
   const hasMark = !form && textFromBytes(planned.content.subarray(0, 3)) === '\ufeff';
   const content = bytesFromText(hasMark ? `\ufeff${text}` : text);
   try {
     const document = {
-      ...{ target: { connectionId, key }, content, ...(form && { form }) },
+      ...{ target: { connectionId, key }, content, isFormatted, ...(form && { form }) },
       ...(layers.length > 0 && { layers }),
     };
     // Decoding the stored value again would take much of the time for many small values.

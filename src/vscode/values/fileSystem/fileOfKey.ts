@@ -65,7 +65,8 @@ export function statOf(baseRevision: BaseRevision | undefined): vscode.FileStat 
  * stored value. A hex dump only describes a value, so a copy of it on a disk would be useless.
  */
 export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument): Uint8Array {
-  const isText = !keyValue || rendered.form !== undefined || equalBytes(rendered.content, plaintext ?? keyValue.value);
+  const isRendered = rendered.form !== undefined || (rendered.isFormatted && !rendered.layers);
+  const isText = !keyValue || isRendered || equalBytes(rendered.content, plaintext ?? keyValue.value);
   return isText ? rendered.content : keyValue.value;
 }
 

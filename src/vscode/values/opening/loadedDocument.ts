@@ -22,6 +22,8 @@ export interface RenderedValue {
   readonly layers?: readonly LayerKind[];
   /** Present if the content is an object that is encoded again when it is saved. */
   readonly form?: ObjectForm;
+  /** True for plain JSON that is stored on one line, and shown on several. */
+  readonly isFormatted?: boolean;
   /** Present if the content is one entry of a Secret or a ConfigMap. */
   readonly entry?: ShownEntry;
   /** Specifies if the object's managedFields are in the content; absent for an object that has none. */

@@ -11,7 +11,7 @@ import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { textOfMessageInThread } from '../../../core/kubernetes/thread';
+import { formatOneLineJsonInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
 import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
@@ -82,7 +82,9 @@ async function listFormats(services: Services, parts: FormParts, target: KeyTarg
   const mode = chooseEditMode(key, decoded, etcdPrefixes);
   const type = isStored ? undefined : await loadMessageType(key, etcdPrefixes);
   const message = type && (await textOfMessageInThread(plaintext, type));
-  const own = message ? undefined : chooseOwnFormat(mode, decoded, language);
+  const canFormat = !message && (await formatOneLineJsonInThread(content)) !== undefined;
+  const usualFormat = canFormat && !isStored ? 'json' : chooseOwnFormat(mode, decoded, language);
+  const own = message ? undefined : usualFormat;
   const isBinary = revision === undefined && isEditableAsBytes(decoded);
   const items = [
     ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
@@ -90,6 +92,7 @@ async function listFormats(services: Services, parts: FormParts, target: KeyTarg
     ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes)) ? [messageItem()] : []),
     ...(isBinary ? binaryItems() : []),
     ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
+    ...(canFormat && !content.layers ? [formattingItem(isStored === true)] : []),
     ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
   ];
   return { items, uri, decoded, etcdPrefixes, isStored, isBinary };
@@ -164,6 +167,13 @@ function layersItem(layers: string, isStored: boolean): FormatItem {
   return isStored
     ? { label: l10n.t('Content'), description: l10n.t('unpacked from {0}', layers), form: { isStored: false } }
     : { label: l10n.t('As Stored'), description: layers, form: { isStored: true } };
+}
+
+/** Switches between formatted JSON and the one line that is stored. */
+function formattingItem(isStored: boolean): FormatItem {
+  return isStored
+    ? { label: l10n.t('Formatted'), description: l10n.t('saved on one line'), form: { isStored: false } }
+    : { label: l10n.t('As Stored'), description: l10n.t('on one line'), form: { isStored: true } };
 }
 
 function itemsFor(

@@ -17,7 +17,7 @@ import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes
 import { renderHex } from '../../../core/kubernetes/render/renderStructure';
 import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
 import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
-import { hasSecretInThread, renderInThread } from '../../../core/kubernetes/thread';
+import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '../../../core/kubernetes/thread';
 import { binaryLanguage } from '../../../manifest/ids';
 import { nameText, numberTexts, shortened } from '../../../report/messageText';
 import type { fromEncoding } from '../../shared/values/textEncoding';
@@ -31,8 +31,8 @@ export const maxDumped = 1024 * 1024;
 const maxDumpedOfLarge = 256 * 1024;
 
 /**
- * Renders a value as a document: text and JSON exactly as they are stored, a Kubernetes object in the given form, and everything
- * else as a hex dump whose first line describes the value.
+ * Renders a value as a document: text exactly as it is stored, JSON on several lines, a Kubernetes object in the given form, and
+ * everything else as a hex dump whose first line describes the value.
  *
  * @param notice A sentence below the first line of a hex dump, such as why a value was not decrypted.
  * @param decodeText Required for a form with an encoding. Only VS Code can decode those.
@@ -51,6 +51,10 @@ export async function renderValue(
   const about = { ...aboutValue(decoded, mode !== undefined), ...(isSecret && { isSecret }) };
   const mismatches = identityMismatches(key, decoded, etcdPrefixes);
   const corruption = corruptionNotice(key, decoded, etcdPrefixes);
+  const formatted = form.isStored ? undefined : await formatOneLineJsonInThread(decoded);
+  if (formatted !== undefined) {
+    return { ...about, content: bytesFromText(formatted), language: 'json', isFormatted: true };
+  }
   if (mode === 'text') {
     const invalidAt = invalidJsonAt(decoded);
     return {

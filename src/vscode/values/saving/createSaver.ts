@@ -4,6 +4,7 @@ import type { DocumentText } from '../../../capabilities/values/encodeDocument';
 import { reviewWrite, type WriteReview } from '../../../capabilities/values/reviewWrite';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { decodeContent } from '../../../core/kubernetes/layers/decodeContent';
+import { findOneLineJson } from '../../../core/kubernetes/plainJson/formatJson';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { textOfMessageInThread } from '../../../core/kubernetes/thread';
 import { shortenedKey } from '../../../report/keyInput';
@@ -89,7 +90,7 @@ export async function presumeForm(
   { target: { key }, content }: DocumentText,
   stored: Uint8Array | undefined,
   etcdPrefixes: EtcdPrefixes,
-): Promise<Pick<DocumentText, 'form' | 'layers'>> {
+): Promise<Pick<DocumentText, 'form' | 'layers' | 'isFormatted'>> {
   // The user can have chosen to edit the value as it is stored.
   if (decodeContent(key, content, etcdPrefixes).layers) {
     return {};
@@ -97,6 +98,11 @@ export async function presumeForm(
   const messageType = await loadMessageType(key, etcdPrefixes);
   const message = messageType && stored && (await textOfMessageInThread(stored, messageType));
   const isMessage = messageType && (!stored || message);
-  const layers = stored && !message?.mayBePacked ? decodeContent(key, stored, etcdPrefixes).layers : undefined;
-  return { layers, ...(isMessage && { form: { language: 'yaml', hideManagedFields: true, messageType } }) };
+  const decoded = stored && !message?.mayBePacked ? decodeContent(key, stored, etcdPrefixes) : undefined;
+  const isFormatted = decoded && findOneLineJson(decoded) !== undefined;
+  return {
+    layers: decoded?.layers,
+    isFormatted,
+    ...(isMessage && { form: { language: 'yaml', hideManagedFields: true, messageType } }),
+  };
 }

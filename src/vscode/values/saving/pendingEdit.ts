@@ -35,6 +35,8 @@ export class PendingEdit {
   private text: DocumentText;
   /** The last state that the user knows; undefined if the origin of the text is unknown. */
   private known: KeyState | undefined;
+  /** The revision at which the key of that state was created. */
+  private createRevision: bigint | undefined;
   /** The edit, based on that state. It is encoded once, so that later attempts are short. */
   private edit: Promise<ValueEdit | undefined> | undefined;
   private unmerged: Uint8Array | undefined;
@@ -48,9 +50,10 @@ export class PendingEdit {
     private readonly options: DocumentSaverOptions,
   ) {
     const { target, content, entry, origin } = request;
-    const { form, layers } = origin?.base?.facts ?? {};
-    this.text = { target, content, entry, form, layers, isFromEditor: origin !== undefined };
+    const { form, layers, isFormatted, keyValue } = origin?.base?.facts ?? {};
+    this.text = { target, content, entry, form, layers, isFormatted, isFromEditor: origin !== undefined };
     this.known = origin?.base;
+    this.createRevision = keyValue?.createRevision;
   }
 
   /**
@@ -72,7 +75,7 @@ export class PendingEdit {
     if (!isConflict) {
       return { plaintext: await this.encode(opened?.plaintext, false) };
     }
-    const merged = opened && !this.isClusterReplaced(current) ? await this.merge(opened.plaintext) : undefined;
+    const merged = this.isClusterReplaced(current) ? undefined : await this.merge(stored);
     if (merged && !(await this.isUnchanged())) {
       return this.applyFields(stored, merged);
     }
@@ -94,7 +97,9 @@ export class PendingEdit {
 
   private async replaceValue(stored: StoredValue): Promise<AppliedEdit> {
     const { current, opened } = stored;
-    const plaintext = await this.encode(opened?.plaintext, true);
+    // If the key was deleted, only the base has the style in which formatted JSON is stored.
+    const edit = !current && this.text.isFormatted ? await this.readEdit() : undefined;
+    const plaintext = edit?.edited ?? (await this.encode(opened?.plaintext, true));
     const { createRevision, lease } = this.overwrittenKey ?? {};
     const isAnswered = current && current.createRevision === createRevision && current.lease === lease;
     if (!isAnswered || this.isClusterReplaced(current)) {
@@ -127,6 +132,7 @@ export class PendingEdit {
       throw new EtcdscopeError(this.known ? 'key.conflict' : 'cancelled', { ...keyFacts(target), ...facts });
     }
     this.known = stateOf(current, generation);
+    this.createRevision = current?.createRevision;
     this.edit = Promise.resolve(opened && { base: opened.plaintext, edited });
   }
 
@@ -146,11 +152,15 @@ export class PendingEdit {
   }
 
   /** Returns undefined if the edit cannot be expressed as fields of the current value. */
-  private async merge(current: Uint8Array): Promise<MergedDocument | undefined> {
+  private async merge({ current, opened }: StoredValue): Promise<MergedDocument | undefined> {
+    if (!current || !opened) {
+      return undefined;
+    }
+    const value = { plaintext: opened.plaintext, isRecreated: current.createRevision !== this.createRevision };
     try {
       this.edit ??= this.readEdit();
       const edit = await this.edit;
-      return edit && (await mergeDocument(this.text, edit, current, this.reader.etcdPrefixes));
+      return edit && (await mergeDocument(this.text, edit, value, this.reader.etcdPrefixes));
     } catch (error) {
       // The text can be valid for the current value alone. If it is not, encoding it for that value reports why.
       if (isEditError(error)) {
@@ -160,11 +170,12 @@ export class PendingEdit {
     }
   }
 
-  /** Returns undefined unless the text is from an object whose value is known. */
+  /** Returns undefined unless the text is from an object or from JSON whose value is known. */
   private async readEdit(): Promise<ValueEdit | undefined> {
     const { target, entry, origin } = this.request;
     const value = origin?.base?.textValue ?? origin?.base?.value;
-    const opened = value && (entry || this.text.form) && (await this.options.atRest.open(target, value));
+    const hasFields = entry || this.text.form || origin?.base?.facts?.format === 'json';
+    const opened = value && hasFields && (await this.options.atRest.open(target, value));
     if (!opened || opened.protection?.kind === 'locked') {
       return undefined;
     }

@@ -30,7 +30,7 @@ export interface SaveConflict extends Pick<DocumentText, 'entry'> {
   readonly lease: bigint;
   /** The store's revision when `current` was read. The key can be read at this revision until it is compacted. */
   readonly readAt: bigint;
-  /** What the user and the other client changed; undefined if that is unknown, or if the value is not an object. */
+  /** What the user and the other client changed; undefined if that is unknown, or if the value has no fields. */
   readonly merged: MergedDocument | undefined;
 }
 
@@ -58,7 +58,7 @@ export interface DocumentSaverOptions {
     text: DocumentText,
     stored: Uint8Array | undefined,
     etcdPrefixes: EtcdPrefixes,
-  ): Promise<Pick<DocumentText, 'form' | 'layers'>>;
+  ): Promise<Pick<DocumentText, 'form' | 'layers' | 'isFormatted'>>;
   /**
    * Asks the user before a write changes the encryption key of a value, or stores it as plaintext.
    * @throws EtcdscopeError `cancelled` if the user dismisses the question.
