@@ -89,35 +89,84 @@ describe('a reload of the window', function () {
     await chooseFromContextMenu(treeRow(page, 'closed'), 'Disconnect');
   });
 
+  const open = async (name: string, text: string) => {
+    const { page } = workbench();
+    await runCommand(page, 'etcd: Search Keys…');
+    await enterText(page, name);
+    await waitForActiveTab(page, name.slice(name.lastIndexOf('/') + 1));
+    await waitForEditorText(page, text);
+  };
+  const editAndReload = async (text: string, meanwhile?: () => Promise<unknown>) => {
+    const { page } = workbench();
+    await typeOver(page, text);
+    // Nothing shows when VS Code has stored its copy of the text, which it does after a second.
+    await page.waitForTimeout(3000);
+    await meanwhile?.();
+    await reload();
+    await waitForEditorText(page, text);
+    // The text appears before the cluster is connected.
+    await activeEditor(page).click();
+  };
+  const value = async (name: string) => Buffer.from((await store.get(bytesFromText(name)))?.value ?? []).toString();
+  const compact = async () => etcd.etcdctl(['compact', String((await put('/compacted')).revision)]);
+
   it('saves an edit from before without a question, unless the key was changed', async () => {
     const { page } = workbench();
     await put('/registry/edited');
-    await runCommand(page, 'etcd: Search Keys…');
-    await enterText(page, '/registry/edited');
-    await waitForActiveTab(page, 'edited');
-    await waitForEditorText(page, 'value');
-    const editAndReload = async (text: string, meanwhile?: () => Promise<unknown>) => {
-      await typeOver(page, text);
-      // Nothing shows when VS Code has stored its copy of the text, which it does after a second.
-      await page.waitForTimeout(3000);
-      await meanwhile?.();
-      await reload();
-      await waitForEditorText(page, text);
-      // The text appears before the cluster is connected.
-      await activeEditor(page).click();
-      await save(page);
-    };
+    await open('/registry/edited', 'value');
     await editAndReload('first');
+    await save(page);
     await waitForDirty(page, false);
-    await editAndReload('second', () => put('/registry/edited'));
-    assert.match(await dialogText(page), /unknown which revision/);
+    await editAndReload('second', async () => {
+      await put('/registry/edited');
+      await compact();
+    });
+    await save(page);
+    assert.match(await dialogText(page), /was changed at revision \d+, and your text is based on revision \d+/);
     await pressDialogButton(page, 'Cancel');
     await waitForNotification(page, /You canceled the save/);
-    await page.locator('.statusbar').getByText('kubernetes-a · May Be Outdated').waitFor({ timeout: 20_000 });
+    await page
+      .locator('.statusbar')
+      .getByText(/kubernetes-a · Revision \d+ · Text · Outdated/)
+      .waitFor({ timeout: 20_000 });
     await activeEditor(page).click();
     await save(page);
     await pressDialogButton(page, 'Overwrite');
     await waitForDirty(page, false);
+  });
+
+  it('merges an edit from before, also of a secret whose own revision is compacted', async () => {
+    const { page, screenshot } = workbench();
+    const putConfig = (host: string) =>
+      store.put(bytesFromText('/app/config'), bytesFromText(`{"host":"${host}","port":1,"password":"correct-horse"}`));
+    await putConfig('a');
+    await compact();
+    await open('/app/config', '"port": 1,');
+    await screenshot('reload formatted JSON');
+    await editAndReload('{"host": "a", "port": 2, "password": "correct-horse"}', async () => {
+      await putConfig('b');
+      await putConfig('c');
+    });
+    await page.getByText('Changed in the meantime').waitFor();
+    await save(page);
+    await waitForEditorText(page, '"host": "c",');
+    assert.equal(await value('/app/config'), '{"host":"c","port":2,"password":"correct-horse"}');
+  });
+
+  it('knows that a key is new, and creates it without a question', async () => {
+    const { page, screenshot } = workbench();
+    await chooseFromContextMenu(treeRow(page, 'kubernetes-a'), 'New Key…');
+    await enterText(page, '/app/fresh');
+    await waitForActiveTab(page, 'fresh');
+    await editAndReload('never stored');
+    await page.locator('.statusbar').getByText('New Key, Not Saved').waitFor();
+    // VS Code checks a moment later whether a file is deleted.
+    await page.waitForTimeout(1000);
+    await screenshot('reload new key');
+    assert.equal(await page.locator('.tab.active .strikethrough').count(), 0);
+    await save(page);
+    await waitForDirty(page, false);
+    assert.equal(await value('/app/fresh'), 'never stored');
   });
 
   it('brings back the dashboard', async () => {

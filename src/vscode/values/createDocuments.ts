@@ -36,7 +36,8 @@ import { completeNewObjects } from './saving/completeNewObjects';
 import { createSaver } from './saving/createSaver';
 import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
-import { resumeEdits } from './saving/resumeEdits';
+import { ResumedEdits } from './saving/resumeEdits';
+import { SavedBases } from './saving/savedBases';
 import { coverStringData } from './secrets/coverStringData';
 
 /** The file system for keys, and everything that its open documents require. */
@@ -55,7 +56,7 @@ export function createDocuments(
   services: DocumentServices,
   changes: { fireChanges(changes: vscode.FileChangeEvent[]): void },
 ): Documents {
-  const { atRest, connections, log, memory } = services;
+  const { atRest, connections, log, memory, workspaceMemory } = services;
   const disposables = new DisposableStore();
   const bases = disposables.add(new DocumentStates());
   const problems = disposables.add(new EditProblems());
@@ -74,7 +75,9 @@ export function createDocuments(
       permissions,
       problems,
       reads,
-      resumedEdits: disposables.add(resumeEdits(memory, bases)),
+      resumedEdits: disposables.add(
+        new ResumedEdits({ atRest, connections, forms, log }, bases, new SavedBases(workspaceMemory)),
+      ),
       saver: createSaver(services, memory),
     }),
   );

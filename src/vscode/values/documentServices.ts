@@ -1,5 +1,10 @@
 import type * as vscode from 'vscode';
 import type { Memory, Services } from '../shared/services';
 
-/** `memory` persists for which connections the user turned off warnings. Without it, that option is not offered. */
-export type DocumentServices = Services & { readonly memory?: Memory; readonly storageUri: vscode.Uri };
+export interface DocumentServices extends Services {
+  /** Persists for which connections the user turned off warnings. Without it, that option is not offered. */
+  readonly memory?: Memory;
+  /** Persists the revisions that unsaved texts are based on. */
+  readonly workspaceMemory: Memory;
+  readonly storageUri: vscode.Uri;
+}

@@ -104,7 +104,7 @@ export class DocumentStates extends DisposableOwner {
     }
   }
 
-  /** Records that the user has undone or redone a reload. @param base Undefined if it is no longer known. */
+  /** Records that the user has undone or redone a reload, or continues an edit of an earlier window. @param base Undefined if it is no longer known. */
   returnTo(uri: string, base: BaseRevision | undefined): void {
     this.state(uri).base = base;
     this.changes.fire(uri);

@@ -1,8 +1,9 @@
 import type * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/isRecord';
-import type { EtcdReader, HistoryMark } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { OpenedConnection } from '../../../sources/openedConnection';
 import { Poller } from './poller';
+import { markFrom, saveMark } from './savedMark';
 
 const memoryKey = 'revisionClocks';
 
@@ -62,7 +63,7 @@ async function restoreClock(saved: unknown, store: EtcdReader, key: Uint8Array, 
 
 function saveClock(memory: vscode.Memento, connectionId: string, { clock, history }: EtcdReader): Thenable<void> {
   const { [connectionId]: _, ...others } = savedClocks(memory);
-  const mark = history.known && Object.fromEntries(Object.entries(history.known).map(([name, id]) => [name, `${id}`]));
+  const mark = history.known && saveMark(history.known);
   // The last one is the newest.
   const kept = Object.entries(others).slice(1 - maxConnections);
   const own = clock.since === undefined ? [] : [[connectionId, { mark, clock: clock.save() }] as const];
@@ -72,15 +73,4 @@ function saveClock(memory: vscode.Memento, connectionId: string, { clock, histor
 function savedClocks(memory: vscode.Memento): Readonly<Record<string, unknown>> {
   const saved = memory.get<unknown>(memoryKey);
   return isRecord(saved) ? saved : {};
-}
-
-function markFrom(saved: unknown): HistoryMark | undefined {
-  const number = (name: keyof HistoryMark) => {
-    const text = isRecord(saved) ? saved[name] : undefined;
-    return typeof text === 'string' && /^-?\d{1,20}$/.test(text) ? BigInt(text) : undefined;
-  };
-  const [clusterId, revision, raftTerm] = [number('clusterId'), number('revision'), number('raftTerm')];
-  return clusterId === undefined || revision === undefined || raftTerm === undefined
-    ? undefined
-    : { clusterId, revision, raftTerm, otherEntries: number('otherEntries') };
 }

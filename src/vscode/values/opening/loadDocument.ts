@@ -139,7 +139,7 @@ async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, erro
  * Returns the document of a new key. At a key where an API server would store an object, the user is about to write one. A Secret is marked
  * as such from the beginning, so that no other extension suggests or collects what the user types.
  */
-async function newDocument(
+export async function newDocument(
   key: Uint8Array,
   text: string,
   form: ObjectForm,
