@@ -21,6 +21,7 @@ import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { backupsBeside } from '../../support/vscode/backups';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { statusBarTexts, waitForStatus } from '../shownParts';
 import { answering, closeEditors, openEditor, type, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -133,6 +134,27 @@ describe('documents of encrypted values', function () {
     await eventually('the lens that names the key', async () =>
       assertSome(await lensTitles(document.uri), title => /Decrypted · gcm-128/.test(title)),
     );
+  });
+
+  it('warn about a Secret in plaintext, until a different client encrypts it', async () => {
+    const configuration = await realConfiguration(fresh);
+    await connect(configuration);
+    const key = bytesFromText('/registry/secrets/shop/readable');
+    const object = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'readable', namespace: 'shop' } };
+    const plaintext = bytesFromText(JSON.stringify(object));
+    await store.put(key, plaintext);
+    const { uri } = await openEditor(uriOf(key, connectionId));
+    const warnings = async () =>
+      [...(await lensTitles(uri)), ...statusBarTexts()].filter(text =>
+        /Not encrypted at rest|Secret in plaintext/.test(text),
+      );
+    await eventually('the lens and the status', async () => assert.equal((await warnings()).length, 2));
+    await store.put(key, (await sealAtRest(key, plaintext, parseEncryptionConfiguration(configuration))).value);
+    await waitForStatus('Decrypted: fresh');
+    assert.deepEqual(await warnings(), []);
+    await store.put(key, plaintext);
+    await eventually('the warnings to return', async () => assert.equal((await warnings()).length, 2));
+    await store.delete(key);
   });
 
   it('show their other forms decrypted, and their bytes as they are stored', async () => {

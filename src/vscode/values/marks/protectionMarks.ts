@@ -5,28 +5,33 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { hasCode } from '../../../core/base/errors';
 import { commands } from '../../../manifest/commands';
 import { nameText, shortened } from '../../../report/messageText';
-import { StatusBarEntry } from '../../shared/dialogs/dialogs';
+import { type StatusBarContent, StatusBarEntry } from '../../shared/dialogs/dialogs';
 import { withoutIcons } from '../../shared/dialogs/inertText';
 import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
 import { isKeyDocument } from '../openDocuments';
+import type { DocumentFacts } from '../opening/loadedDocument';
 import type { EditPermissions } from '../saving/editPermissions';
 import { registerLenses } from './registerLenses';
 
 /** To the left of the item of documentStatus.ts, which is at 101. */
 const priority = 102;
 
+const firstLine = new vscode.Range(0, 0, 0, 0);
+
 /**
  * Marks documents whose values are encrypted at rest. A code lens and a status bar item show which key decrypted the value, or
- * offer what is required to decrypt it.
+ * offer what is required to decrypt it. For a Secret that is not encrypted, both show a warning.
  */
 export function markProtection(bases: DocumentStates, permissions: EditPermissions): Disposable {
   const disposables = new DisposableStore();
   const factsOf = (uri: vscode.Uri) => bases.shownBy(uri.toString())?.facts;
-  const protectionOf = (uri: vscode.Uri) => factsOf(uri)?.protection;
   disposables.add(
     registerLenses([bases.onDidChange, permissions.onDidChange], ({ uri }) => {
       const facts = factsOf(uri);
+      if (facts?.isPlaintextSecret) {
+        return [new vscode.CodeLens(firstLine, auditEncryption(uri))];
+      }
       return facts?.protection ? lensesOf(uri, facts.protection, permissions.needsPermission(uri, facts)) : [];
     }),
   );
@@ -37,22 +42,51 @@ export function markProtection(bases: DocumentStates, permissions: EditPermissio
   );
   const update = () => {
     const document = vscode.window.activeTextEditor?.document;
-    const protection = document && isKeyDocument(document) ? protectionOf(document.uri) : undefined;
-    if (!document || !protection) {
+    const status = document && isKeyDocument(document) && describeStatus(document.uri, factsOf(document.uri));
+    if (status) {
+      item.show(status);
+    } else {
       item.hide();
-      return;
     }
-    item.show({
-      icon: protection.kind === 'opened' ? 'unlock' : 'lock',
-      text: statusText(protection),
-      tooltip: tooltipOf(protection),
-      command: showRawBytes(document.uri),
-    });
   };
   disposables.add(vscode.window.onDidChangeActiveTextEditor(update));
   disposables.add(bases.onDidChange(update));
   update();
   return disposables;
+}
+
+/** Returns undefined for a value that is neither encrypted nor a Secret. */
+function describeStatus(uri: vscode.Uri, facts: DocumentFacts | undefined): StatusBarContent | undefined {
+  const { isPlaintextSecret, protection } = facts ?? {};
+  if (isPlaintextSecret) {
+    const command = auditEncryption(uri);
+    return {
+      icon: 'warning',
+      text: l10n.t('Secret in plaintext'),
+      tooltip: command.tooltip,
+      command,
+      background: 'warning',
+    };
+  }
+  return (
+    protection && {
+      icon: protection.kind === 'opened' ? 'unlock' : 'lock',
+      text: statusText(protection),
+      tooltip: tooltipOf(protection),
+      command: showRawBytes(uri),
+    }
+  );
+}
+
+function auditEncryption(uri: vscode.Uri): Required<vscode.Command> {
+  return {
+    title: l10n.t('$(warning)\u00a0Not encrypted at rest · Audit…'),
+    tooltip: l10n.t(
+      'This Secret is stored in plaintext: anyone with access to etcd or to a backup can read it. Click to audit all Secrets.',
+    ),
+    command: commands.auditEncryption,
+    arguments: [{ connectionId: uri.authority }],
+  };
 }
 
 function statusText(protection: Protection): string {
@@ -92,8 +126,7 @@ function savingText({ canSeal, writesPlain }: Protection & { readonly kind: 'ope
 
 function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: boolean): vscode.CodeLens[] {
   const { connectionId } = targetFromUri(uri);
-  const range = new vscode.Range(0, 0, 0, 0);
-  const lens = (command: vscode.Command) => new vscode.CodeLens(range, command);
+  const lens = (command: vscode.Command) => new vscode.CodeLens(firstLine, command);
   const bytes = showRawBytes(uri);
   if (protection.kind === 'opened') {
     const title = describeDecryption(protection);

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import { detailsOfValue } from '../../../capabilities/keys/objectDetails';
 import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
@@ -71,7 +72,12 @@ export async function renderKey(
   };
   const rendered = await withoutManyBrackets(await render(), decoded);
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
-  return { keyValue, plaintext, rendered: { ...rendered, isEditable, ...(protection && { protection }) } };
+  const { isPlaintextSecret } = detailsOfValue(key, value, etcdPrefixes) ?? {};
+  return {
+    keyValue,
+    plaintext,
+    rendered: { ...rendered, isEditable, isPlaintextSecret, ...(protection && { protection }) },
+  };
 }
 
 /** Returns why a value is not decrypted, in a sentence that does not repeat the name of its document. */

@@ -43,6 +43,8 @@ export interface RenderedValue {
   readonly atRest?: AtRestNames;
   /** Present for a value that is encrypted at rest. */
   readonly protection?: Protection;
+  /** True for a Secret of an API server that is stored without encryption. */
+  readonly isPlaintextSecret?: boolean;
 }
 
 /** The content of a document: the value of a key as text, or the empty text of a key that is not created yet. */
