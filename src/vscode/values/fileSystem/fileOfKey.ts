@@ -77,6 +77,7 @@ export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument)
 export function isReadByEditor(uri: vscode.Uri, baseRevision: BaseRevision, bases: DocumentStates): boolean {
   const id = uri.toString();
   const base = bases.baseOf(id);
-  const isShown = findOpenDocument(id) !== undefined && base !== undefined && isSameState(base, baseRevision);
+  // Revert File and a comparison read the key for a document with unsaved changes.
+  const isShown = findOpenDocument(id)?.isDirty === false && base !== undefined && isSameState(base, baseRevision);
   return hasEditor(id) && !(isShown && base.digest === baseRevision.digest);
 }
