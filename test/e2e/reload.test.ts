@@ -42,6 +42,7 @@ describe('a reload of the window', function () {
 
   const workbench = useWorkbench(() => ({
     settings: {
+      'editor.autoSurround': 'never',
       'etcdscope.connections': [
         { id: 'closed', name: 'closed', endpoints: etcd.endpoints },
         { id: 'cluster', name: 'kubernetes-a', endpoints: etcd.endpoints },
@@ -122,13 +123,30 @@ describe('a reload of the window', function () {
       await compact();
     });
     await save(page);
-    assert.match(await dialogText(page), /was changed at revision \d+, and your text is based on revision \d+/);
+    assert.match(await dialogText(page), /was changed at revision [\d,]+, and your text is based on revision \d/);
     await pressDialogButton(page, 'Cancel');
-    await waitForNotification(page, /You canceled the save/);
+    await waitForNotification(page, /was changed since you opened it/);
     await page
       .locator('.statusbar')
-      .getByText(/kubernetes-a · Revision \d+ · Text · Outdated/)
+      .getByText(/kubernetes-a · Revision [\d,]+ · Text · Outdated/)
       .waitFor({ timeout: 20_000 });
+    await activeEditor(page).click();
+    await save(page);
+    await pressDialogButton(page, 'Overwrite');
+    await waitForDirty(page, false);
+  });
+
+  it('says that the base of an edit is unknown if it is compacted, and the key has a different format', async () => {
+    const { page } = workbench();
+    await editAndReload('[3]', async () => {
+      await store.put(bytesFromText('/registry/edited'), bytesFromText('[]'));
+      await compact();
+    });
+    await save(page);
+    assert.match(await dialogText(page), /unknown which revision/);
+    await pressDialogButton(page, 'Cancel');
+    await waitForNotification(page, /You canceled the save/);
+    await page.locator('.statusbar').getByText('kubernetes-a · May Be Outdated').waitFor({ timeout: 20_000 });
     await activeEditor(page).click();
     await save(page);
     await pressDialogButton(page, 'Overwrite');
