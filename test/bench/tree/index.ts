@@ -36,7 +36,9 @@ export async function run([objects = '200000', seconds = '90']: readonly string[
       const { page, close } = await openWorkbench({ extension, settings: { 'etcdscope.connections': [connection] } });
       try {
         await openViewContainer(page, 'etcd');
-        await goToDirectory(page, '/registry/');
+        await treeRow(page, '/registry').waitFor();
+        await sleep(3000);
+        await expandRow(treeRow(page, '/registry'));
         await treeRow(page, 'configmaps').waitFor();
         await closeAllEditors(page);
         // The checks that follow connecting are not the work of the tree.
