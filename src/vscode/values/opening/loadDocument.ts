@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import { detailsOfValue } from '../../../capabilities/keys/objectDetails';
 import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
@@ -71,7 +72,12 @@ export async function renderKey(
   };
   const rendered = await withoutManyBrackets(await render(), decoded);
   const isEditable = rendered.isEditable && (protection?.kind !== 'opened' || protection.canSeal);
-  return { keyValue, plaintext, rendered: { ...rendered, isEditable, ...(protection && { protection }) } };
+  const { isPlaintextSecret } = detailsOfValue(key, value, etcdPrefixes) ?? {};
+  return {
+    keyValue,
+    plaintext,
+    rendered: { ...rendered, isEditable, isPlaintextSecret, ...(protection && { protection }) },
+  };
 }
 
 /** Returns why a value is not decrypted, in a sentence that does not repeat the name of its document. */
@@ -139,7 +145,7 @@ async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, erro
  * Returns the document of a new key. At a key where an API server would store an object, the user is about to write one. A Secret is marked
  * as such from the beginning, so that no other extension suggests or collects what the user types.
  */
-async function newDocument(
+export async function newDocument(
   key: Uint8Array,
   text: string,
   form: ObjectForm,

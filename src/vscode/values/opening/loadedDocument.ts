@@ -22,6 +22,8 @@ export interface RenderedValue {
   readonly layers?: readonly LayerKind[];
   /** Present if the content is an object that is encoded again when it is saved. */
   readonly form?: ObjectForm;
+  /** True for plain JSON that is stored on one line, and shown on several. */
+  readonly isFormatted?: boolean;
   /** Present if the content is one entry of a Secret or a ConfigMap. */
   readonly entry?: ShownEntry;
   /** Specifies if the object's managedFields are in the content; absent for an object that has none. */
@@ -41,6 +43,8 @@ export interface RenderedValue {
   readonly atRest?: AtRestNames;
   /** Present for a value that is encrypted at rest. */
   readonly protection?: Protection;
+  /** True for a Secret of an API server that is stored without encryption. */
+  readonly isPlaintextSecret?: boolean;
 }
 
 /** The content of a document: the value of a key as text, or the empty text of a key that is not created yet. */
