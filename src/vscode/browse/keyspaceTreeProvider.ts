@@ -2,13 +2,12 @@ import * as vscode from 'vscode';
 import { getOrCreate } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
-import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
+import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
 import type { Memory, Services } from '../shared/services';
 import type { AllClustersRow } from './allClustersItem';
-import { connectionItem, isWritable } from './connectionItem';
+import { connectionItem } from './connectionItem';
 import type { ExpandedRows } from './expandedRows';
 import type { KeyspaceModel } from './keyspaceModel';
-import type { RowTraits } from './levelItem';
 import { LevelRequests } from './levelRequests';
 import type { PlainKeyspaces } from './plainKeyspaces';
 import type { RowDecorations } from './rowDecorations';
@@ -168,15 +167,17 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     const rows = await load();
     this.expandedRows ??= new rows.ExpandedRows(this.memory);
     this.decorations ??= this.disposables.add(new rows.RowDecorations());
+    const traits = rows.findRowTraits(connection);
+    const etcdPrefixes = etcdPrefixesOf(connections, node.connectionId);
     switch (node.kind) {
       case 'connection':
         return connection?.configuration.file
           ? rows.snapshotItem(node, connection, connections)
           : rows.conditionItem(node, connection as Connection);
       case 'prefix':
-        return rows.prefixItem(node, this.traitsOf(node), etcdPrefixesOf(connections, node.connectionId));
+        return rows.prefixItem(node, traits, etcdPrefixes, this.publisher.isExpanded(node));
       case 'key':
-        return rows.keyItem(node, this.traitsOf(node), etcdPrefixesOf(connections, node.connectionId));
+        return rows.keyItem(node, traits, etcdPrefixes);
       case 'group':
         if (node !== allClusters) {
           return rows.groupItem(node, this.publisher.isExpanded(node));
@@ -203,16 +204,5 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       item.tooltip = keyTooltip(node, etcdPrefixesOf(this.connections, node.connectionId), ...(expiry ? [expiry] : []));
     }
     return item;
-  }
-
-  private traitsOf(node: TreeNode): RowTraits {
-    const connection = this.connections.find(node.connectionId);
-    return {
-      isExpanded: this.publisher.isExpanded(node),
-      isWritable: connection !== undefined && isWritable(connection),
-      isKine: isKine(connection),
-      isLive: connection !== undefined && connection.configuration.file === undefined,
-      isFormer: connection?.configuration.file !== undefined || connection?.browsedRevision !== undefined,
-    };
   }
 }

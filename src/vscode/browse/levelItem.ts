@@ -12,22 +12,16 @@ import { uriFromKey } from '../shared/targets/keyUri';
 import { keyDescription } from './live/ageRows';
 import { describeProblems } from './problemTexts';
 import { directoryUri, keyDecorationUri } from './rowDecorations';
+import { listTraitTokens, type RowTraits } from './rowTraits';
 import { exists, type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
-/** What the connection of a row supports. */
-export interface RowTraits {
-  readonly isWritable: boolean;
-  /** True for a cluster, whose keys can change at any time; false for a snapshot file. */
-  readonly isLive: boolean;
-  readonly isKine?: boolean;
-  /** True for keys of a snapshot or of an earlier revision, which can be restored. */
-  readonly isFormer?: boolean;
-  /** True if its children are shown. */
-  readonly isExpanded?: boolean;
-}
-
 /** Returns the row of a directory. */
-export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
+export function prefixItem(
+  node: PrefixNode,
+  traits: RowTraits,
+  etcdPrefixes: EtcdPrefixes,
+  isExpanded = false,
+): vscode.TreeItem {
   const { note, icon } = node.isResource
     ? appearanceOfResource(node.prefix, etcdPrefixes)
     : appearanceOfDirectory(node.prefix, etcdPrefixes);
@@ -39,9 +33,9 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon(icon);
   // The number is first, because a narrow view cuts off the end.
-  const counts = [numberText(node.count), ...describeProblems(node, traits.isExpanded)];
+  const counts = [numberText(node.count), ...describeProblems(node, isExpanded)];
   item.description = [...counts, ...(note === undefined ? [] : [shortened(node.name)])].join(' · ');
-  const sentences = [keysText(node.count), ...describeProblems(node, traits.isExpanded)];
+  const sentences = [keysText(node.count), ...describeProblems(node, isExpanded)];
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
   item.contextValue = tokens('prefix', traits, {
@@ -150,19 +144,8 @@ function isKnownHealthy({ key, details }: KeyNode, etcdPrefixes: EtcdPrefixes): 
 }
 
 /** Returns the tokens that package.json matches with `viewItem`. */
-function tokens(
-  kind: string,
-  { isWritable, isLive, isKine, isFormer }: RowTraits,
-  ofRow: Readonly<Record<string, boolean>>,
-): string {
-  return [
-    kind,
-    ...(isWritable ? ['writable'] : []),
-    ...(isLive ? ['live'] : []),
-    ...(isKine ? ['kine'] : []),
-    ...(isFormer ? ['former'] : []),
-    ...Object.keys(ofRow).filter(token => ofRow[token]),
-  ].join(' ');
+function tokens(kind: string, traits: RowTraits, ofRow: Readonly<Record<string, boolean>>): string {
+  return [kind, ...listTraitTokens(traits), ...Object.keys(ofRow).filter(token => ofRow[token])].join(' ');
 }
 
 /** Returns plain text, not Markdown, so that no part of a key becomes a link or an image. */

@@ -10,4 +10,5 @@ export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
 export { rowsOfScope } from './otherRows';
 export { RowDecorations } from './rowDecorations';
+export { findRowTraits } from './rowTraits';
 export { snapshotItem } from './snapshotItem';

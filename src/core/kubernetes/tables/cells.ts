@@ -45,6 +45,9 @@ let collator: Intl.Collator | undefined;
 
 /** Sorts texts before numbers, and `web-2` before `web-10`. */
 export function compareSortValues(one: SortValue, other: SortValue): number {
+  if (one === other) {
+    return 0;
+  }
   if (typeof one === 'number') {
     return typeof other === 'number' ? one - other : 1;
   }

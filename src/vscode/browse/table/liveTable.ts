@@ -14,7 +14,7 @@ import { RowSelection } from './rowSelection';
 import { lockColumn, type TableContent, timeToLiveColumn } from './tableContent';
 
 /** Kubernetes supports 150,000 Pods. */
-export const maxTableRows = 150_000;
+export const maxLiveRows = 150_000;
 /** A user who can read more separate parts of a prefix gets polled rows. */
 const maxWatches = 16;
 /** More than a screen shows. */
@@ -51,7 +51,7 @@ export class LiveTable extends DisposableOwner {
     this.lengths = columns.map(({ isOptional }) => (isOptional ? 0 : 1));
     this.remainingTimes = store && this.disposables.add(new RemainingTimes(store.leases, onChange));
     this.live = this.disposables.add(
-      new LiveRows({ reader: source.reader, store, summarize, wantsValue, maxRows: maxTableRows }),
+      new LiveRows({ reader: source.reader, store, summarize, wantsValue, maxRows: maxLiveRows }),
     );
     this.live.onDidChange(changes => {
       for (const change of changes) {
@@ -65,7 +65,7 @@ export class LiveTable extends DisposableOwner {
     return this.live.freshness;
   }
 
-  /** True if there are more keys than {@link maxTableRows}. */
+  /** True if there are more keys than {@link maxLiveRows}. */
   get isPartial(): boolean {
     return this.live.isPartial;
   }

@@ -96,15 +96,24 @@ export class RowList {
       this.remove(row.id);
     }
     const known = this.byKey.get(row.id);
+    const sortValue = this.readSortValue(row);
+    const isShown = this.matches(row.cells);
+    if (known?.sortValue === sortValue && known.isShown === isShown) {
+      // Most changes leave a row in its place.
+      this.addToCount(known.row, -1);
+      this.addToCount(row, 1);
+      known.row = row;
+      return;
+    }
     const oldIndex = known && this.takeOut(known);
     const entry = known ?? { id: nextId++, row, sortValue: 0, isShown: false };
     entry.row = row;
-    entry.sortValue = this.readSortValue(row);
+    entry.sortValue = sortValue;
     this.byKey.set(row.id, entry);
     this.byId.set(entry.id, entry);
     this.addToCount(row, 1);
     this.all.add(entry);
-    this.setShown(entry, this.matches(row.cells));
+    this.setShown(entry, isShown);
     this.keepTop(oldIndex, entry.isShown ? this.shown.add(entry) : undefined);
   }
 

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { TableFrame, TableHeadingView, TableRowsView } from '../../../protocol/tableMessages';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { atRevision, nameText, shortened } from '../../../report/messageText';
-import { type Connection, type Connections, isKine } from '../../shared/connections/connection';
-import { isWritable } from '../connectionItem';
+import type { Connection, Connections } from '../../shared/connections/connection';
+import { findRowTraits, listTraitTokens } from '../rowTraits';
 import { namespaceColumn } from './tableContent';
 import { type RowsSummary, summarizeRows } from './tableHeadingView';
 import { findObjectsPlace, kindsText, prefixText } from './tablePlace';
@@ -49,7 +49,7 @@ export function drawFrame(
     },
     columns,
     sort: table?.sort,
-    list: table?.draw(listTokens(connection)) ?? noRows,
+    list: table?.draw(listTraitTokens(findRowTraits(connection)).join(' ')) ?? noRows,
   };
 }
 
@@ -64,18 +64,4 @@ function findObstacle(
   }
   const failure = state.kind === 'failed' ? state : session?.failure;
   return failure && { notice: errorSentence(failure.error, connections), retryLabel: l10n.t('Try Again') };
-}
-
-/** Returns the words for the conditions of menus that the tree gives the keys of a connection. */
-function listTokens(connection: Connection): string {
-  const isFile = connection.configuration.file !== undefined;
-  const tokens = {
-    writable: isWritable(connection),
-    live: !isFile,
-    kine: isKine(connection),
-    former: isFile || connection.browsedRevision !== undefined,
-  };
-  return Object.entries(tokens)
-    .flatMap(([token, applies]) => (applies ? token : []))
-    .join(' ');
 }

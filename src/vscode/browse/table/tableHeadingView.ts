@@ -5,7 +5,7 @@ import { Completeness } from '../../../capabilities/completeness';
 import { prefixRange } from '../../../core/base/keyValue';
 import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/tableMessages';
 import { numberText } from '../../../report/messageText';
-import { type LiveTable, maxTableRows } from './liveTable';
+import { type LiveTable, maxLiveRows } from './liveTable';
 import { rowsText } from './tablePlace';
 
 export type RowsSummary = Pick<TableHeadingView, 'count' | 'problems' | 'notice' | 'isStale' | 'emptyText'>;
@@ -34,7 +34,7 @@ function listGaps({ content: { source, prefix }, isPartial }: LiveTable): readon
   completeness.uses(source);
   if (isPartial) {
     completeness.omit(
-      l10n.t('Only {0} rows are listed. Choose a namespace or a longer prefix.', numberText(maxTableRows)),
+      l10n.t('Only {0} rows are listed. Choose a namespace or a longer prefix.', numberText(maxLiveRows)),
     );
   }
   return completeness.sentences;
