@@ -13,6 +13,8 @@ export interface TcpProxy {
   readonly answeredBytes: number;
   /** Bytes wait this long, in milliseconds, before they go on. */
   delay(milliseconds: number): void;
+  /** Lets at most so many bytes in a second go to the client of each connection. */
+  narrow(bytesPerSecond: number): void;
   /** Nothing goes on any more, in either direction; connections stay open and new ones are taken. */
   stall(): void;
   /** Lets bytes pass again, those held back first. */
@@ -39,6 +41,7 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
   const sockets = new Set<Socket>();
   let port = targetPort;
   let milliseconds = 0;
+  let bytesPerSecond = Number.POSITIVE_INFINITY;
   let isStalled = false;
   let accepted = 0;
   let answeredBytes = 0;
@@ -75,7 +78,7 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
       const due = performance.now() + milliseconds;
       // One after another, so that the order holds while the delay changes.
       previous = previous.then(async () => {
-        const wait = due - performance.now();
+        const wait = Math.max(due - performance.now(), isAnswer ? (1000 * chunk.length) / bytesPerSecond : 0);
         if (wait > 0) {
           await sleep(wait);
         }
@@ -124,6 +127,9 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
     },
     delay: value => {
       milliseconds = value;
+    },
+    narrow: value => {
+      bytesPerSecond = value;
     },
     stall: () => {
       isStalled = true;

@@ -106,7 +106,8 @@ class WatchLoad {
   private takenAt = performance.now();
   /** A revision that the cluster had reached at a time. An event up to it that arrives much later was waiting. */
   private mark: { readonly revision: bigint; readonly time: number } | undefined;
-  private isAsking = false;
+  /** When the next mark was requested, while its answer is missing. That waits in the same queue as the events. */
+  private askedAt: number | undefined;
 
   constructor(
     private readonly reader: KeyspaceReader,
@@ -123,7 +124,10 @@ class WatchLoad {
     this.debt = Math.max(0, this.debt - (now - this.takenAt) / 1000);
     this.debt += Math.max(events.length / maxEventsPerSecond, bytes / maxBytesPerSecond);
     this.takenAt = now;
-    const { mark } = this;
+    const { mark, askedAt = now } = this;
+    if (now - askedAt > maxLag) {
+      return true;
+    }
     if (!mark || now - mark.time > maxLag) {
       if (mark && first.modRevision <= mark.revision) {
         return true;
@@ -134,13 +138,13 @@ class WatchLoad {
   }
 
   private async setMark(key: Uint8Array): Promise<void> {
-    if (this.isAsking) {
+    if (this.askedAt !== undefined) {
       return;
     }
-    this.isAsking = true;
+    this.askedAt = performance.now();
     // If the cluster does not answer, the silence of the watch shows that.
     const result = await this.reader.range({ key, countOnly: true }, { signal: this.signal }).catch(() => undefined);
     this.mark = result && { revision: result.revision, time: performance.now() };
-    this.isAsking = false;
+    this.askedAt = undefined;
   }
 }
