@@ -15,6 +15,9 @@ const openTimeoutMilliseconds = 5 * 60_000;
 /** How long the notifications of a failed test are waited for. */
 const failedTimeoutMilliseconds = 5000;
 
+/** Pixels. */
+const minSideBarWidth = 240;
+
 /** The window that the last journey has left for the next one of its folder. */
 let shared: { readonly folder: string; readonly workbench: Workbench } | undefined;
 let isClosedAtEnd = false;
@@ -55,8 +58,8 @@ export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions
   });
   after(async () => {
     const flaws = workbench?.flaws.splice(0) ?? [];
-    // Pictures need a new window: the sidebar stays narrow after a journey has made the window small.
-    if (workbench && failed === undefined && basename(folder) !== 'e2e' && !isRenewingPictures) {
+    const canShare = failed === undefined && basename(folder) !== 'e2e' && !isRenewingPictures;
+    if (workbench && canShare && !(await hasNarrowSideBar(workbench.page))) {
       shared = { folder, workbench };
     } else {
       await workbench?.close();
@@ -64,6 +67,12 @@ export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions
     assert.ok(flaws.length === 0, flaws.join('\n'));
   });
   return () => workbench ?? assert.fail('The window is open only while a test runs.');
+}
+
+/** The sidebar stays narrow after a journey has made the window small. The buttons of a row then cover its name. */
+async function hasNarrowSideBar(page: Page): Promise<boolean> {
+  const box = await page.locator('.part.sidebar').boundingBox();
+  return box !== null && box.width < minSideBarWidth;
 }
 
 async function windowFor(folder: string, options: WorkbenchOptions): Promise<Workbench> {
