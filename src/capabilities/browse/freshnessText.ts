@@ -14,7 +14,7 @@ export function freshnessText(freshness: Freshness, now = Date.now()): string | 
   if (freshness.kind === 'polled') {
     return `${age} ${pollReasonText(freshness.reason)}`;
   }
-  return freshness.error === undefined ? age : `${age} ${errorSummary(freshness.error)}.`;
+  return freshness.error === undefined ? age : `${l10n.t('Not current: {0}.', errorSummary(freshness.error))} ${age}`;
 }
 
 function pollReasonText(reason: PollReason): string {

@@ -30,7 +30,7 @@ const maxWaitingChanges = 10_000;
 
 /**
  * Yields text until the signal of the context fires. A deleted object, and one that no longer matches the selector, is printed once
- * more with its last cells.
+ * more with its last cells. If those were not seen, a warning names it instead.
  * @throws EtcdscopeError `input.cannotWatch`, `cluster.replaced`, and the errors of the first read. Later ones are warnings.
  */
 export async function* watchObjectTable(
@@ -61,7 +61,16 @@ export async function* watchObjectTable(
   const notices = new WatchNotices(context);
   let columns: ArrangedColumns | undefined;
   for await (const changes of takeChanges(live, { spans: [requestedSpan(directory, request)] }, context.signal)) {
-    const objects = changes.flatMap(({ before, after }) => after?.cells ?? before?.cells ?? []);
+    const objects: ObjectCells[] = [];
+    for (const { before, after, wasMissed } of changes) {
+      const object = after?.cells ?? before?.cells;
+      if (object && wasMissed) {
+        // Its line would show a state that has long ended, as if it were new.
+        context.warn?.(l10n.t('{0} was deleted.', [object.namespace, object.name].filter(Boolean).join('/')));
+      } else if (object) {
+        objects.push(object);
+      }
+    }
     if (objects.length > 0) {
       const isFirst = columns === undefined;
       columns ??= arrangeColumns(objectRows, objects);

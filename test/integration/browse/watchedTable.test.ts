@@ -87,6 +87,7 @@ describe('get --watch', function () {
   it('says once that it has lost the cluster, and prints what it has missed @slow', async () => {
     const proxy = await startTcpProxy(Number(new URL(etcd.endpoints.join()).port));
     stops.push(() => proxy.close());
+    await putPod('shop/gone', 'Pending');
     const { child, end, waitFor } = watch('pods -n shop -w', `http://127.0.0.1:${proxy.port}`);
     await waitFor(/Pending/);
     // Nothing listens at this port.
@@ -94,11 +95,17 @@ describe('get --watch', function () {
     proxy.cut();
     await waitFor(/ago/, 'stderr');
     await putPod('shop/web', 'Running');
+    await etcd.etcdctl(['del', '/registry/pods/shop/gone']);
     proxy.redirect(proxy.targetPort);
     await waitFor(/Running/);
     await waitFor(/live again/, 'stderr');
     child.kill('SIGINT');
-    assert.match((await end).stderr, /^[\d :-]+ UTC: Read .* ago\..*\n[\d :-]+ UTC: The table is live again\..*\n$/);
+    const { stdout, stderr } = await end;
+    assert.match(
+      stderr,
+      /^[\d :-]+ UTC: Not current: .* ago\.\ngone was deleted\.\n[\d :-]+ UTC: The table is live again\..*\n$/,
+    );
+    assert.equal(stdout.match(/gone/g)?.length, 1);
   });
 
   it('refuses what does not change or has no table', async () => {

@@ -35,6 +35,8 @@ export interface RowChange<Cells> {
   readonly id: string;
   readonly before: LiveRow<Cells> | undefined;
   readonly after: LiveRow<Cells> | undefined;
+  /** True for a deletion that a read has found. The key can have changed before it, so `before` need not be its last state. */
+  readonly wasMissed?: boolean;
 }
 
 /** Why keys are not watched: the server refuses it, they are written too often, or they would need too many watches. */
@@ -296,7 +298,7 @@ export class LiveRows<Cells> implements Disposable {
     throwIfAborted(signal);
     for (const id of this.known.keys()) {
       if (!found.has(id)) {
-        this.remove(id);
+        this.remove(id, { wasMissed: true });
       }
     }
     return { runs, revision: revision ?? 0n };
@@ -328,11 +330,11 @@ export class LiveRows<Cells> implements Disposable {
     this.pendingChanges.push({ id, before, after });
   }
 
-  private remove(id: string): void {
+  private remove(id: string, { wasMissed = false } = {}): void {
     const before = this.known.get(id);
     if (before) {
       this.known.delete(id);
-      this.pendingChanges.push({ id, before, after: undefined });
+      this.pendingChanges.push({ id, before, after: undefined, wasMissed });
     }
   }
 
