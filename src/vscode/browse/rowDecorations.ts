@@ -30,33 +30,49 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
 
 /** The colors and badges of rows. The URI of a key names its decoration. That of a directory is fixed, so that it need not be drawn again. */
 export class RowDecorations extends DisposableOwner {
+  /** VS Code joins the badges of several providers, so a problem does not hide that the count has changed. */
+  private readonly providers = [
+    this.disposables.add(new DecorationProvider(findCountDecoration, () => undefined)),
+    this.disposables.add(new DecorationProvider(findStateDecoration, findKeyDecoration)),
+  ];
+
+  update(row: PrefixNode | GroupNode): void {
+    for (const provider of this.providers) {
+      provider.update(row);
+    }
+  }
+}
+
+class DecorationProvider extends DisposableOwner {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<vscode.Uri>());
   private readonly directories = new LRUCache<string, vscode.FileDecoration>({ max: maxDirectories });
 
-  constructor() {
+  constructor(
+    private readonly ofDirectory: (row: PrefixNode | GroupNode) => vscode.FileDecoration | undefined,
+    ofKey: (path: string) => vscode.FileDecoration | undefined,
+  ) {
     super();
     this.disposables.add(
       vscode.window.registerFileDecorationProvider({
         onDidChangeFileDecorations: this.changes.event,
-        provideFileDecoration: uri => (uri.scheme === scheme ? this.find(uri) : undefined),
+        provideFileDecoration: uri =>
+          uri.scheme === scheme ? (this.directories.get(uri.path) ?? ofKey(uri.path)) : undefined,
       }),
     );
   }
 
   update(row: PrefixNode | GroupNode): void {
     const uri = directoryUri(row);
-    const current = directoryDecoration(row);
+    const current = this.ofDirectory(row);
     if (!isDeepStrictEqual(current, this.directories.get(uri.path))) {
       this.directories.set(uri.path, current);
       this.changes.fire(uri);
     }
   }
+}
 
-  private find({ path }: vscode.Uri): vscode.FileDecoration {
-    return (
-      decorations[path.slice(1) as Decorated]?.() ?? this.directories.get(path) ?? new vscode.FileDecoration(blankBadge)
-    );
-  }
+function findKeyDecoration(path: string): vscode.FileDecoration | undefined {
+  return decorations[path.slice(1) as Decorated]?.();
 }
 
 function decoration(badge: string | undefined, tooltip: string, color: string): vscode.FileDecoration {
@@ -64,14 +80,13 @@ function decoration(badge: string | undefined, tooltip: string, color: string): 
 }
 
 /** Returns the worst that is true of a directory or a namespace, with the rest in its tooltip. */
-export function directoryDecoration(row: PrefixNode | GroupNode): vscode.FileDecoration | undefined {
+export function findStateDecoration(row: PrefixNode | GroupNode): vscode.FileDecoration | undefined {
   if (row.kind === 'prefix' && !exists(row)) {
     return decorations.deleted();
   }
   const found = [
     row.kind === 'prefix' ? ageDecoration(row) : undefined,
     row.problems && problemDecoration(row.problems),
-    row.kind === 'prefix' ? countDecoration(row) : undefined,
   ].filter(each => each !== undefined);
   const [worst] = found;
   return worst && new vscode.FileDecoration(worst.badge, found.map(({ tooltip }) => tooltip).join(' · '), worst.color);
@@ -89,14 +104,19 @@ function ageDecoration({ outdatedSince }: PrefixNode): vscode.FileDecoration | u
 function problemDecoration(problems: Problems): vscode.FileDecoration {
   const count = problems.unhealthy || problems.plaintext;
   const color = problems.unhealthy > 0 ? 'list.errorForeground' : 'list.warningForeground';
-  return decoration(count > 99 ? '!' : String(count), problemTexts(problems).join(', '), color);
+  const tooltip = l10n.t('Among the objects that were read: {0}', problemTexts(problems).join(', '));
+  return decoration(count > 99 ? '!' : String(count), tooltip, color);
 }
 
 /** Returns what must be added to the count in the row, such as "+3". */
-function countDecoration({ count, drawnCount = count }: PrefixNode): vscode.FileDecoration | undefined {
+function findCountDecoration(row: PrefixNode | GroupNode): vscode.FileDecoration | undefined {
+  if (row.kind === 'group') {
+    return undefined;
+  }
+  const { count, drawnCount = count } = row;
   const difference = Math.abs(count - drawnCount);
   if (difference === 0) {
-    return undefined;
+    return findStateDecoration(row) ? undefined : new vscode.FileDecoration(blankBadge);
   }
   const sign = count > drawnCount ? '+' : '−';
   const tooltip = l10n.t('Now {0}. Refresh to update the number.', keysText(count));

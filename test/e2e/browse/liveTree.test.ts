@@ -160,8 +160,10 @@ describe('a tree that follows what others write', () => {
     await somebodyElse.put(bytesFromText(key), bytesFromText(JSON.stringify(crashed)));
     await treeRow(page, 'chec…x7k2p').getByText('CrashLoopBackOff').waitFor();
     for (const parent of ['/registry', 'pods']) {
-      await eventually('the badge', async () => assert.equal(await readBadge(treeRow(page, parent)), '"1"'));
+      await eventually('the badge', async () => assert.match(await readBadge(treeRow(page, parent)), /^"1\b/));
     }
+    await put('/registry/pods/shop/zero');
+    await eventually('the count', async () => assert.match(await readBadge(treeRow(page, 'pods')), /^"1, \+\d"/));
     await put('/registry/secrets/shop/token');
     await expandRow(treeRow(page, 'secrets'));
     await expandRow(treeRows(page).last());

@@ -6,7 +6,7 @@ import { DisposableStore } from '../../../src/core/base/disposable';
 import { openEtcd } from '../../../src/core/etcd';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
 import { keepTreesCurrent } from '../../../src/vscode/browse/live/keepTreesCurrent';
-import { directoryDecoration } from '../../../src/vscode/browse/rowDecorations';
+import { findStateDecoration } from '../../../src/vscode/browse/rowDecorations';
 import { exists } from '../../../src/vscode/browse/treeNode';
 import { Log } from '../../../src/vscode/shared/log';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
@@ -50,7 +50,7 @@ describe('the age of a tree', function () {
     const [directory] = await model.children(model.roots()[0] ?? assert.fail());
     assert.ok(directory?.kind === 'prefix');
     const [deleted, kept] = await model.children(directory);
-    const badge = () => directoryDecoration(directory)?.tooltip;
+    const badge = () => findStateDecoration(directory)?.tooltip;
     const shown = disposables.add(new vscode.EventEmitter<void>());
     const view = { model, onDidChangeShown: shown.event, showsChildren: () => true, showsRowDetails: () => false };
     disposables.add(keepTreesCurrent(view, services));
