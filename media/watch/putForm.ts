@@ -143,6 +143,11 @@ export class PutForm {
     }
     const onClick = () => {
       this.actions.undo();
+      if (!this.isEdited) {
+        // The key no longer has this value.
+        this.show({ ...this.draft, value: '', base: undefined });
+        this.keep();
+      }
       this.showHint();
       this.focusValue();
     };

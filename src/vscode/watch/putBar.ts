@@ -8,13 +8,14 @@ import type { ClusterSource } from '../../capabilities/source';
 import { keyWrite } from '../../capabilities/values/putCapability';
 import type { WriteReview } from '../../capabilities/values/reviewWrite';
 import { bytesFromText, equalBytes } from '../../core/base/bytes';
-import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
+import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { commands } from '../../manifest/commands';
 import { type FillView, maxKeyLength, type PutDraft, type PutNote, type PutResult } from '../../protocol/watch';
+import { errorSummary } from '../../report/errors/errorSentences';
 import { keyFromInput } from '../../report/keyInput';
 import { numberText } from '../../report/messageText';
 import type { Services } from '../shared/services';
@@ -107,17 +108,25 @@ export class PutBar {
   }
 
   private async write(key: Uint8Array, draft: PutDraft): Promise<PutResult> {
-    const cluster = await clusterToChange(this.services, this.scope.connectionId, [{ key }]);
-    const base = await this.checkedBase(draft, key);
-    const before = await readKey(cluster.store, key);
-    const change = await planPut(cluster, key, draft, before);
+    let plan: Awaited<ReturnType<PutBar['plan']>>;
+    try {
+      plan = await this.plan(key, draft);
+    } catch (error) {
+      if (!isOutage(error)) {
+        throw error;
+      }
+      return refusal(l10n.t('Nothing was written: {0}. Put again when the watch is live.', errorSummary(error)));
+    }
+    const { cluster, base, before, change } = plan;
     if (!change.apply && !change.override) {
       return { note: { text: change.question, isProblem: change.isRefused } };
     }
     const isExpected = (before?.modRevision ?? 0n) === (base?.modRevision ?? 0n);
     const isOutdated = base !== undefined && !isExpected;
+    // The field begins with the prefix, which the user may have forgotten to complete.
+    const isOnlyPrefix = base === undefined && 'prefix' in this.scope && equalBytes(key, this.scope.prefix);
     const outcome = await confirmAndApply(this.services, cluster, change, {
-      skipsDialog: isExpected && registryOfKey(key, cluster.etcdPrefixes) === undefined,
+      skipsDialog: isExpected && !isOnlyPrefix && registryOfKey(key, cluster.etcdPrefixes) === undefined,
       intro: isOutdated ? [l10n.t('⚠ This key was changed or deleted since the bar showed its value.')] : [],
       isQuiet: true,
     });
@@ -127,6 +136,13 @@ export class PutBar {
     this.lastWrite = outcome.write;
     const note: PutNote = { text: [outcome.sentence, outcome.note].filter(Boolean).join(' '), offer: 'undo' };
     return { base: this.addBase(cluster, key, outcome.write.revision), note };
+  }
+
+  private async plan(key: Uint8Array, draft: PutDraft) {
+    const cluster = await clusterToChange(this.services, this.scope.connectionId, [{ key }]);
+    const base = await this.checkedBase(draft, key);
+    const before = await readKey(cluster.store, key);
+    return { cluster, base, before, change: await planPut(cluster, key, draft, before) };
   }
 
   /**
