@@ -3,7 +3,7 @@ import type { TableColumnView } from '../../src/protocol/tableMessages';
 
 const textColumns = ['NAME', 'KEY', 'OBJECT', 'MESSAGE'];
 const stateColumns = ['VALUE', 'STATUS', 'ENCRYPTION', 'TTL', 'LOCK'];
-const contextColumns = ['NAMESPACE', 'READY', 'LAST SEEN', 'REASON', 'AGE', 'RESTARTS', 'NODE'];
+const contextColumns = ['NAMESPACE', 'READY', 'LAST SEEN', 'REASON', 'RESTARTS', 'AGE', 'NODE'];
 /** The columns that stay longest in a narrow page, in this order. The other ones of kubectl follow, and then the wide ones. */
 const mainColumns = [...textColumns, ...stateColumns, ...contextColumns];
 /** So many columns are shown however narrow the page is. */
@@ -24,20 +24,23 @@ const comfortableWidth = 640;
  * Returns the track of a CSS grid for each column; undefined for one that is empty or does not fit.
  * @param pageWidth Pixels.
  * @param digitWidth The pixels of a digit, which is a little wider than the average letter.
+ * @param sorted The name of the column that the rows are sorted by. It stays, because it explains their order.
  */
 export function fitColumns(
   columns: readonly TableColumnView[],
   pageWidth: number,
   digitWidth: number,
+  sorted: string | undefined,
 ): readonly (string | undefined)[] {
-  const byImportance = columns.filter(({ length }) => length > 0).toSorted((a, b) => rankColumn(a) - rankColumn(b));
+  const rank = (column: TableColumnView) => rankColumn(column, sorted);
+  const byImportance = columns.filter(({ length }) => length > 0).toSorted((a, b) => rank(a) - rank(b));
   const tracks = new Map<TableColumnView, string>();
   const room = pageWidth - margins;
   let needed = 0;
   let wanted = 0;
   for (const column of byImportance) {
     const full =
-      Math.ceil(Math.max(column.length * digitWidth, column.name.length * digitWidth + arrowWidth)) + cellPadding;
+      Math.ceil(Math.max((column.length + 1) * digitWidth, column.name.length * digitWidth + arrowWidth)) + cellPadding;
     const useful = textColumns.includes(column.name) ? usefulTextWidth : usefulWidth;
     const least = Math.min(full, useful, Math.floor(room / minColumns));
     // No later column takes the place of one that does not fit, or columns would swap while the page is resized.
@@ -56,7 +59,10 @@ function isExtra({ name, isWide }: TableColumnView): boolean {
   return isWide && name !== 'NODE';
 }
 
-function rankColumn(column: TableColumnView): number {
+function rankColumn(column: TableColumnView, sorted: string | undefined): number {
+  if (column.name === sorted && !textColumns.includes(sorted)) {
+    return textColumns.length - 0.5;
+  }
   if (isExtra(column)) {
     return mainColumns.length + 1;
   }

@@ -77,9 +77,9 @@ export class TableGrid {
   show(frame: TableFrame): void {
     const { heading, columns, sort, list } = frame;
     const lengths = (each: TableFrame) => each.columns.map(({ length }) => length).join();
-    const hasGrown = lengths(frame) !== lengths(this.frame);
+    const needsPlacing = lengths(frame) !== lengths(this.frame) || sort?.column !== this.frame.sort?.column;
     this.frame = frame;
-    if (hasGrown) {
+    if (needsPlacing) {
       this.grid.placeColumns();
     }
     this.element.classList.toggle('is-stale', heading.isStale);
@@ -106,7 +106,7 @@ export class TableGrid {
       id: String(index),
       label: name,
       isSortable,
-      width: pageWidth => fitColumns(this.frame.columns, pageWidth, this.digitWidth)[index],
+      width: pageWidth => fitColumns(this.frame.columns, pageWidth, this.digitWidth, this.frame.sort?.column)[index],
       fill: (cell, { cells }) => {
         const text = cells[index] ?? '';
         cell.classList.toggle('is-state', stateColumns.includes(name));

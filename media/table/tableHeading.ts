@@ -52,7 +52,11 @@ export function createTableHeading(options: TableHeadingOptions): TableHeading {
     options.leaveFilter(event.key !== 'Escape');
   });
   const toggleProblem = (state: ProblemState) => {
-    field.value = field.value === `is:${state}` ? '' : `is:${state}`;
+    const term = `is:${state}`;
+    const terms = field.value.split(' ');
+    const others = terms.filter(each => !each.startsWith('is:'));
+    // It comes first, because everything after -l is a selector.
+    field.value = (terms.includes(term) ? others : [term, ...others]).join(' ').trim();
     sendFilter();
   };
 

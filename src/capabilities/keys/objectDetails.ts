@@ -86,7 +86,7 @@ function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick
   return status ? { status: status.slice(0, maxPreviewBytes), health } : {};
 }
 
-const maxPreviewBytes = 60;
+export const maxPreviewBytes = 60;
 
 /** Returns the details of a key that is no object of Kubernetes; undefined if it has none. */
 export function detailsOfPlainKey(

@@ -185,7 +185,9 @@ describe('the table as a browser', () => {
     await header('STATUS').getByRole('button').click();
     await panel().locator('[aria-sort=ascending]').waitFor();
     await page.keyboard.press(':');
-    await pick(page, 'Events');
+    await quickInput(page).getByPlaceholder('Choose a kind').waitFor();
+    // This is also a part of other names.
+    await enterText(page, 'ev');
     await waitForActiveTab(page, 'Events · shop');
     await row('pod/checkout').getByText('Failed to pull').waitFor();
     assert.equal(await panel().locator('[aria-sort=ascending]:visible').count(), 0, 'The order is kept by name');
@@ -194,8 +196,7 @@ describe('the table as a browser', () => {
   it('shows other keys with their values, leases and locks, also after a reload', async () => {
     const { page } = workbench();
     await page.keyboard.press(':');
-    await pick(page, 'Keys with a Prefix');
-    await quickInput(page).getByText('The prefix of the keys').waitFor();
+    await quickInput(page).getByPlaceholder('Choose a kind').waitFor();
     await enterText(page, '/app/');
     await row('jobs/').filter({ hasText: '59m' }).filter({ hasText: 'holder' }).waitFor();
     await row('password').getByText('<not shown>').waitFor();

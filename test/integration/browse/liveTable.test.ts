@@ -71,7 +71,11 @@ describe('a live table', function () {
       proxy.cut();
       await change();
       await etcd.etcdctl(['compact', String(await currentRevision(writer))]);
-      await eventually('the age of the rows', () => assert.match(summarizeRows(table).notice, /^Read .* ago/), 30_000);
+      await eventually(
+        'the age of the rows',
+        () => assert.match(summarizeRows(table).notice, /^Not current: .* Read .* ago/),
+        30_000,
+      );
       assert.ok(summarizeRows(table).isStale);
       proxy.resume();
     } else if (round % 8 === 6) {
@@ -190,12 +194,12 @@ describe('a live table', function () {
       const expected = (await writer.range(prefixRange(prefix))).keyValues.map(stored => {
         const name = latin1FromBytes(stored.key).slice(prefix.length);
         const value = latin1FromBytes(stored.value);
-        const isHidden = value.length > 60 || (name === 'password' && value !== '');
+        const short = name === 'password' && value !== '' ? '<not shown>' : value;
         const lock = locks.find(each => latin1FromBytes(each.name) === findLockName(stored)?.replace(/\/$/, ''));
         const role = lock?.keys[0]?.createRevision === stored.createRevision ? 'holder' : 'waiting';
         const hours = 10 * (leases.indexOf(stored.lease) + 1);
         const ofLease = stored.lease === 0n ? ['', '', ''] : [`${hours}h`, lock ? role : '', leaseText(stored.lease)];
-        return [name, isHidden ? '<not shown>' : value, ...ofLease];
+        return [name, value.length > 60 ? `<${value.length} B>` : short, ...ofLease];
       });
       await eventually(
         `round ${round}`,

@@ -10,20 +10,23 @@ import { listLevel } from '../../../core/keyspace/listLevel';
 import { listShortNames } from '../../../core/kubernetes/search/objectQuery';
 import { prefixFromInput, prefixProblem } from '../../../report/keyInput';
 import { nameText, numberText, shortened } from '../../../report/messageText';
-import { separator, showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { createQuickPick, showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { appearanceOfResource } from '../../shared/targets/keyAppearance';
 import { readOutline } from '../byNamespace/registryOutline';
 import { findObjectsPlace, kindsText, type ObjectsPlace } from './tablePlace';
 
 interface PrefixChoice extends vscode.QuickPickItem {
   readonly prefix?: Uint8Array;
+  /** What kubectl accepts for it, in lower case. */
+  readonly names?: readonly string[];
 }
 
 /** Kubernetes supports 10,000 namespaces. */
 const maxNamespaces = 10_000;
 
 /**
- * Asks for one of the kinds that have objects, or for a prefix. Without Kubernetes, it asks only for a prefix.
+ * Asks for one of the kinds that have objects, or for a prefix. The question appears before the kinds are read, so that nothing
+ * that the user types is lost.
  * @param current The prefix that the table has.
  * @param namespace A kind with namespaces opens in this one.
  * @throws any error of the reader; `cancelled`.
@@ -34,19 +37,9 @@ export async function chooseKind(
   namespace?: string,
 ): Promise<Uint8Array | undefined> {
   const title = l10n.t('Table: {0}', shortened(source.configuration.name));
-  const kinds = await withCancellableProgress(l10n.t('Reading kinds'), (_report, signal) =>
-    listKinds(source, namespace, signal),
-  );
-  if (kinds.length > 0) {
-    const byPrefix: PrefixChoice = { label: l10n.t('Keys with a Prefix…'), alwaysShow: true };
-    const chosen = await showQuickPick<PrefixChoice>([...kinds, separator(''), byPrefix], {
-      title,
-      placeHolder: l10n.t('Choose a kind'),
-      matchOnDescription: true,
-    });
-    if (chosen !== byPrefix) {
-      return chosen?.prefix;
-    }
+  const chosen = await askKind(title, signal => listKinds(source, namespace, signal));
+  if (!chosen || chosen.prefix) {
+    return chosen?.prefix;
   }
   const text = await showInputBox({
     title,
@@ -55,6 +48,64 @@ export async function chooseKind(
     validateInput: prefixProblem,
   });
   return text === undefined ? undefined : prefixFromInput(text);
+}
+
+function askKind(
+  title: string,
+  readKinds: (signal: AbortSignal) => Promise<readonly PrefixChoice[]>,
+): Promise<PrefixChoice | undefined> {
+  const pick = createQuickPick<PrefixChoice>();
+  const reading = new AbortController();
+  let kinds: readonly PrefixChoice[] | undefined;
+  let isAccepted = false;
+  pick.title = title;
+  pick.placeholder = l10n.t('Choose a kind, or type a prefix');
+  pick.busy = true;
+  const answer = new Promise<PrefixChoice | undefined>((resolve, reject) => {
+    const update = () => {
+      const choices = listChoices(kinds ?? [], pick.value);
+      pick.items = choices;
+      if (isAccepted && kinds) {
+        resolve(choices[0]);
+      }
+    };
+    pick.onDidChangeValue(update);
+    pick.onDidAccept(() => {
+      isAccepted = true;
+      if (kinds) {
+        // If the user types fast, the active item is still one for an earlier text.
+        const choices = listChoices(kinds, pick.value);
+        resolve(choices.find(({ label }) => label === pick.activeItems[0]?.label) ?? choices[0]);
+      }
+    });
+    pick.onDidHide(() => resolve(undefined));
+    readKinds(reading.signal).then(found => {
+      kinds = found;
+      pick.busy = false;
+      update();
+    }, reject);
+  });
+  pick.show();
+  return answer.finally(() => {
+    reading.abort();
+    pick.dispose();
+  });
+}
+
+/** Returns the choices for a text, the best first. VS Code's own matching would take `rs` for HorizontalPodAutoscalers. */
+function listChoices(kinds: readonly PrefixChoice[], text: string): readonly PrefixChoice[] {
+  const word = text.trim().toLowerCase();
+  const named = kinds.filter(({ names }) => names?.includes(word));
+  if (named.length > 0) {
+    return named.map(kind => ({ ...kind, alwaysShow: true }));
+  }
+  const starting = kinds.filter(({ label }) => label.toLowerCase().startsWith(word));
+  const containing = kinds.filter(kind => !starting.includes(kind) && kind.label.toLowerCase().includes(word));
+  const byPrefix =
+    text === '' || prefixProblem(text) !== undefined
+      ? { label: l10n.t('Keys with a Prefix…') }
+      : { label: l10n.t('Keys with This Prefix'), prefix: prefixFromInput(text) };
+  return [...starting, ...containing, byPrefix].map(choice => ({ ...choice, alwaysShow: true }));
 }
 
 async function listKinds(
@@ -78,6 +129,7 @@ async function listKinds(
       {
         label: kindsText(place),
         description: [...shortNames, shortened(keyText(key))].join(' · '),
+        names: [...shortNames, resource, resource.replace(/s$/, '')],
         iconPath: new vscode.ThemeIcon(appearanceOfResource(key, etcdPrefixes).icon),
         prefix: within === undefined ? key : concatBytes(key, bytesFromText(`${within}/`)),
       },

@@ -1,8 +1,9 @@
 /** The two kinds of table: objects with the columns of kubectl, and other keys with their values, leases and locks. */
+
 import * as l10n from '@vscode/l10n';
 import { findAgeTime, type ObjectCells, openObjectRows } from '../../../capabilities/browse';
 import type { RunContext } from '../../../capabilities/capability';
-import { detailsOfPlainKey, detailsOfValue } from '../../../capabilities/keys/objectDetails';
+import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../capabilities/keys/objectDetails';
 import { currentStore, type Source } from '../../../capabilities/source';
 import { latin1FromBytes } from '../../../core/base/bytes';
 import { type KeyValue, leaseText, prefixRange } from '../../../core/base/keyValue';
@@ -14,6 +15,7 @@ import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
 import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { ProblemState, TableSort } from '../../../protocol/tableMessages';
+import { bytesText } from '../../../report/messageText';
 import type { ContentColumn, RowCells } from './rowCells';
 import { findObjectsPlace, type ObjectsPlace } from './tablePlace';
 
@@ -152,5 +154,8 @@ function describeValue(stored: KeyValue, etcdPrefixes: EtcdPrefixes): string {
     return l10n.t('<not read>');
   }
   const preview = stored.value.length === 0 ? '' : detailsOfPlainKey(stored, etcdPrefixes)?.preview;
-  return preview === undefined ? l10n.t('<not shown>') : visible(preview);
+  if (preview !== undefined) {
+    return visible(preview);
+  }
+  return stored.value.length > maxPreviewBytes ? `<${bytesText(stored.value.length)}>` : l10n.t('<not shown>');
 }
