@@ -74,6 +74,9 @@ export class PutForm {
       this.offerToFill(row);
       return;
     }
+    // The user can type before the key is read. That text must not go to the key that the bar has shown so far.
+    this.show({ key: '', value: '', ttl: '', base: undefined, isEdited: false });
+    this.keep();
     const reading = new AbortController();
     this.reading = reading;
     setTimeout(() => void this.fill(row, reading.signal), selectionPause);
@@ -88,6 +91,7 @@ export class PutForm {
     try {
       const { fill } = await this.actions.read(row, signal);
       if (this.isEdited) {
+        this.key.value ||= fill?.key ?? '';
         this.offerToFill(row);
       } else if (fill) {
         this.show({ ...fill, ttl: '', isEdited: false });
@@ -103,6 +107,9 @@ export class PutForm {
   }
 
   private offerToFill(row: number): void {
+    // The user has turned to a different row, so the text replaces no value without a question.
+    this.base = undefined;
+    this.keep();
     const onClick = () => {
       this.isEdited = false;
       this.select(row);
@@ -155,7 +162,7 @@ export class PutForm {
   }
 
   private onInput(): void {
-    this.isEdited = true;
+    this.isEdited = [this.key, this.value, this.ttl].some(({ value }) => value !== '');
     this.keep();
   }
 

@@ -94,6 +94,22 @@ describe('putting keys inside a watch', () => {
     await row('red → blue').waitFor();
   });
 
+  it('does not write text that is typed at once to the key of the row before', async () => {
+    const { page } = workbench();
+    await put('/app/first', 'one');
+    await put('/app/second', 'two');
+    await row('value: two').waitFor();
+    await grid().press('End');
+    await untilField('Value', 'two');
+    await page.keyboard.press('ArrowUp');
+    await page.keyboard.press('F2');
+    await page.keyboard.type('x');
+    await untilField('Key', '/app/first');
+    for (const name of ['Key', 'Value']) {
+      await field(name).clear();
+    }
+  });
+
   it('opens a secret value beside the watch, which fits half of the window', async () => {
     const { page, screenshot } = workbench();
     await put('/app/password', 'hunter2');

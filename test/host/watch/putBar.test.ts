@@ -98,6 +98,13 @@ describe('the put bar of a watch', function () {
     assert.equal(await read('/shown'), undefined);
   });
 
+  it('asks before it writes the prefix that its field begins with', async function () {
+    const bar = await openBar();
+    const { dialogs } = await answering(this, [undefined], () => bar.put({ key: '/' }));
+    assert.equal(dialogs.length, 1);
+    assert.equal(await cluster.get('/'), undefined);
+  });
+
   it('checks a value as the editor does', async function () {
     const bar = await openBar();
     await cluster.put('/json', '{"a":1}');
