@@ -147,7 +147,8 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
       return run(source, input, context);
     }
     context.completeness?.isAbout((named.directories ?? [named.key]).map(prefixRange));
-    return readObjectTables(source, tableRequest(input, named), context);
+    // People share reports. The streams print what kubectl prints.
+    return readObjectTables(source, { ...tableRequest(input, named), hidesSecrets: true }, context);
   },
   report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,

@@ -14,6 +14,8 @@ import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type JsonObject, type JsonValue, objectAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
+import { concealValue } from '../../core/kubernetes/secrets/concealValue';
+import { shownMessage } from '../../core/kubernetes/secrets/shownValue';
 import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
 import type { Cell } from '../../core/kubernetes/tables/cells';
 import { readCustomTable } from '../../core/kubernetes/tables/customTable';
@@ -54,6 +56,8 @@ export interface RowOptions {
   readonly withLabels?: boolean;
   /** True for names such as `deployment.apps/web`. */
   readonly namesKind?: boolean;
+  /** True to hide credentials in the columns of custom resources and in the messages of Events, which kubectl would print. */
+  readonly hidesSecrets?: boolean | undefined;
 }
 
 /** The message of an Event has up to 1 KiB. */
@@ -68,12 +72,31 @@ export async function openObjectRows(
   reader: KeyspaceReader,
   directory: Uint8Array,
   context: RunContext,
-  { width = 'wide', withLabels = true, namesKind = false }: RowOptions = {},
+  { width = 'wide', withLabels = true, namesKind = false, hidesSecrets = false }: RowOptions = {},
 ): Promise<ObjectRows> {
   const layout = await findLayout(reader, directory, width, context);
   const directoryText = keyText(directory);
+  const { etcdPrefixes } = reader;
+  const { resource = directoryText, what } = describeRegistryKey(directory, etcdPrefixes) ?? {};
+  // For an agent, the whole value is already concealed.
+  const hides = hidesSecrets && !context.conceal;
+  const messageColumn = hides && what === 'event' ? layout.columns.findIndex(({ title }) => title === 'MESSAGE') : -1;
+  const readValue = async (stored: KeyValue) => {
+    const value =
+      context.conceal || isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
+    // A definition can name any field as a column.
+    const needsConcealing = hides && what === 'customResource' && !isEncryptedAtRest(value);
+    return needsConcealing ? concealValue(stored.key, value, etcdPrefixes, { replacement: () => '…' }) : value;
+  };
+  // The texts of a decoded object are slices of its value, which a row must not keep in memory.
+  const cleanCell = (cell: Cell, column: number) => {
+    if (typeof cell !== 'string') {
+      return cell;
+    }
+    return copiedText(cleanText(column === messageColumn ? shownMessage(cell.slice(0, 4 * maxCellLength), []) : cell));
+  };
   return {
-    resource: describeRegistryKey(directory, reader.etcdPrefixes)?.resource ?? directoryText,
+    resource,
     columns: layout.columns.map(({ title, isWide }) => ({ title: cleanText(title), isWide })),
     hidesName: layout.hidesName ?? false,
     async summarize(stored) {
@@ -84,9 +107,7 @@ export async function openObjectRows(
       if (stored.isValueMissing) {
         return markUnreadable(layout, namespace, name, '<unreadable>');
       }
-      const value =
-        context.conceal || isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
-      const decoded = decodeForTable(layout, value, { withLabels });
+      const decoded = decodeForTable(layout, await readValue(stored), { withLabels });
       const { object, format } = decoded;
       if (object === undefined || corruptedAt(decoded) !== undefined) {
         return markUnreadable(layout, namespace, name, format === 'encrypted' ? '<encrypted>' : '<unreadable>');
@@ -95,8 +116,7 @@ export async function openObjectRows(
       return {
         namespace,
         name: cleanText(namesKind ? `${nameKind(decoded)}/${name}` : name),
-        // The texts of a decoded object are slices of its value, which a row must not keep in memory.
-        cells: cells.map(cell => (typeof cell === 'string' ? copiedText(cleanText(cell)) : cell)),
+        cells: cells.map(cleanCell),
         health,
         labels: withLabels ? copyLabels(object) : undefined,
       };

@@ -53,6 +53,8 @@ export interface TableRequest {
   readonly key?: Uint8Array | undefined;
   /** Default: `narrow`. */
   readonly width?: TableWidth;
+  /** See `RowOptions`. */
+  readonly hidesSecrets?: boolean;
   readonly at?: string | undefined;
   /** From `parseLabelSelector`. */
   readonly selector?: JsonObject | undefined;
@@ -100,10 +102,10 @@ export function noteOmissions(unreadable: number, isPartial: boolean, context: R
 export function openRequestedRows(
   reader: KeyspaceReader,
   directory: Uint8Array,
-  { directories, selector, width = 'narrow' }: TableRequest,
+  { directories, selector, width = 'narrow', hidesSecrets }: TableRequest,
   context: RunContext,
 ): Promise<ObjectRows> {
-  const options = { width, withLabels: selector !== undefined, namesKind: directories.length > 1 };
+  const options = { width, withLabels: selector !== undefined, namesKind: directories.length > 1, hidesSecrets };
   return openObjectRows(reader, directory, context, options);
 }
 

@@ -11,6 +11,7 @@ import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from '../support/messages';
 import { panelPage, waitForFit } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { reloadWindow } from '../support/reloadWindow';
 import { chooseFromMenu, chooseFromRowMenu } from '../support/tree';
 
 describe('the table as a browser', () => {
@@ -203,11 +204,9 @@ describe('the table as a browser', () => {
     await page.keyboard.press('/');
     await page.keyboard.type('mode');
     await waitForCount('1 of 3 keys');
-    page.setDefaultTimeout(90_000);
-    await page.evaluate(() => Object.assign(globalThis, { isOld: true }));
-    await runCommand(page, 'Developer: Reload Window');
-    await page.waitForFunction(() => !('isOld' in globalThis));
-    await waitForCount('1 of 3 keys');
+    await reloadWindow(page);
+    await waitForCount('3 keys');
+    assert.equal(await panel().getByRole('textbox', { name: 'Filter' }).inputValue(), '', 'The filter is not saved');
     await put('/app/mode', 'blue');
     await row('mode').getByText('blue').waitFor();
   });

@@ -12,7 +12,13 @@ export function isSecretText(key: Uint8Array, text: string, etcdPrefixes: EtcdPr
   return (
     isSecretByName(key, etcdPrefixes, bytesFromText(text)) ||
     namesSecret(text) ||
+    (text.includes('\\u') && namesSecret(withoutEscapes(text))) ||
     holdsCredential(text) ||
     hasOpaque(text, '')
   );
+}
+
+/** JSON can spell any letter of a name as `\u0077`. */
+function withoutEscapes(text: string): string {
+  return text.replace(/\\u([\da-f]{4})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
 }

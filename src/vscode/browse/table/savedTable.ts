@@ -1,8 +1,8 @@
-/** What a tab keeps of its table for a later window. */
+/** What a tab keeps of its table for a later window. It omits the filter, which can be a secret that the user looks for. */
 import { optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { maxDocumentKey } from '../../../core/keyspace/keyPath';
 import { bytesFromKeyText, keyText } from '../../../core/keyspace/keyText';
-import { filterText, type TableSort, tableSort } from '../../../protocol/tableMessages';
+import { type TableSort, tableSort } from '../../../protocol/tableMessages';
 import type { PrefixTarget } from '../../shared/targets/keyTarget';
 
 /** What the user has chosen to see. */
@@ -13,11 +13,11 @@ export interface TableChoice extends PrefixTarget {
 }
 
 /** A byte takes up to four characters. */
-const prefix = text(4 * maxDocumentKey);
-const savedTable = record({ connectionId: text(), prefix, filter: filterText, sort: optional(tableSort) });
+const prefixText = text(4 * maxDocumentKey);
+const savedTable = record({ connectionId: text(), prefix: prefixText, sort: optional(tableSort) });
 
-export function saveTable({ sort, ...choice }: TableChoice): ShapeType<typeof savedTable> {
-  return { ...choice, prefix: keyText(choice.prefix), ...(sort && { sort }) };
+export function saveTable({ connectionId, prefix, sort }: TableChoice): ShapeType<typeof savedTable> {
+  return { connectionId, prefix: keyText(prefix), ...(sort && { sort }) };
 }
 
 /** Returns undefined if the data is not valid. */
@@ -25,7 +25,7 @@ export function readSavedTable(kept: unknown): TableChoice | undefined {
   if (!savedTable(kept)) {
     return undefined;
   }
-  const { connectionId, filter, sort } = kept;
+  const { connectionId, sort } = kept;
   const bytes = bytesFromKeyText(kept.prefix);
-  return bytes && { connectionId, prefix: bytes, filter, sort };
+  return bytes && { connectionId, prefix: bytes, filter: '', sort };
 }

@@ -79,7 +79,7 @@ async function openObjectFormat(
   { described: { what } }: ObjectsPlace,
   context: RunContext,
 ): Promise<RowFormat> {
-  const objects = await openObjectRows(reader, prefix, context);
+  const objects = await openObjectRows(reader, prefix, context, { hidesSecrets: true });
   const columns: ContentColumn[] = objects.hidesName ? [namespaceColumn] : [namespaceColumn, { name: 'NAME' }];
   columns.push(...objects.columns.map(({ title, isWide }) => ({ name: title, isWide, isOptional: isWide })));
   if (what === 'secret') {
@@ -130,7 +130,9 @@ function createKeyFormat(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): RowFor
     summarize(stored) {
       const { key } = stored;
       const rest = key.length > hiddenBytes ? key.subarray(hiddenBytes) : key;
-      const name = keyText(rest.subarray(0, maxShownKey)) + (rest.length > maxShownKey ? '…' : '');
+      const text = keyText(rest.subarray(0, maxShownKey)) + (rest.length > maxShownKey ? '…' : '');
+      // A key with a space at its edge would look like its neighbor.
+      const name = text.replace(/^ | $/g, '\\x20');
       const value = isOfKubernetes(key) ? l10n.t('<not shown>') : describeValue(stored, etcdPrefixes);
       const tokens = isOfKubernetes(key) ? 'kubernetes' : 'plain';
       if (stored.lease === 0n) {
