@@ -48,6 +48,8 @@ describe('watching keys', () => {
   };
 
   const workbench = useWorkbench(() => ({
+    // The events of the rollout must fit above the put bar.
+    size: { width: 1280, height: 900 },
     settings: {
       'etcdscope.connections': [
         { id: 'cluster', name: 'kubernetes-a', endpoints: etcd.endpoints, connectOnStart: true },
