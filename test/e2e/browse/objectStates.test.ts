@@ -48,13 +48,13 @@ describe('from a login to the state of the Pods in a backup', () => {
   });
 
   it('shows the status in the tree and in a table, which leads to the object', async () => {
-    const { page, checkPage } = workbench();
+    const { page } = workbench();
     await expandRow(treeRow(page, 'pods'));
     await expandRow(treeRow(page, 'default'));
     await treeRow(page, 'crashing').filter({ hasText: 'CrashLoopBackOff' }).waitFor();
     await chooseFromContextMenu(treeRow(page, 'pods'), 'Open as Table');
     await panelPage(page).getByText('ContainerCreating').waitFor();
-    await checkPage('object table');
+    await assertAccessible(page);
     assert.equal(await panelPage(page).locator('.table-actions').count(), 0, 'No empty cell covers the ages');
     await panelPage(page).getByRole('textbox', { name: 'Filter' }).fill('oomkilled');
     await panelPage(page).getByText('ContainerCreating').waitFor({ state: 'hidden' });
