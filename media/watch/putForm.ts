@@ -29,6 +29,8 @@ export class PutForm {
   private readonly note = element('span', { role: 'status' });
   private readonly offer = element('span');
   private base: number | undefined;
+  /** The key as it was last typed or filled in. */
+  private keptKey = '';
   private isEdited = false;
   private isWriting = false;
   private reading: AbortController | undefined;
@@ -43,7 +45,7 @@ export class PutForm {
         class: 'put-bar',
         hidden: true,
         attributes: { 'aria-label': l10n.t('Put a key') },
-        on: { input: () => this.onInput(), keydown: event => this.onKey(event) },
+        on: { input: event => this.onInput(event), keydown: event => this.onKey(event) },
       },
       element('div', { class: 'put-fields' }, this.key, this.value, this.ttl, put),
       element('div', { class: 'put-note' }, this.note, this.offer),
@@ -54,6 +56,7 @@ export class PutForm {
   /** Replaces the content of all fields. */
   show({ key, value, ttl, base, isEdited }: PutDraft): void {
     this.key.value = key;
+    this.keptKey = key;
     this.value.value = value;
     this.ttl.value = ttl;
     this.base = base;
@@ -158,10 +161,22 @@ export class PutForm {
       this.showHint();
       this.focusValue();
     };
-    this.showNote(note, note.offer === 'undo' ? { label: l10n.t('Undo'), onClick } : undefined);
+    const unwritten = {
+      text: `${l10n.t('What you typed during the put is not written yet.')} ${note.text}`,
+      isProblem: true,
+    };
+    this.showNote(
+      base !== undefined && this.isEdited ? unwritten : note,
+      note.offer === 'undo' ? { label: l10n.t('Undo'), onClick } : undefined,
+    );
   }
 
-  private onInput(): void {
+  private onInput(event: Event): void {
+    // A page has one history for all its fields. It does not know what was filled in, and would mix that with an earlier key.
+    if (event instanceof InputEvent && event.inputType.startsWith('history') && event.target === this.key) {
+      this.key.value = this.keptKey;
+      return;
+    }
     this.isEdited = [this.key, this.value, this.ttl].some(({ value }) => value !== '');
     this.keep();
   }
@@ -194,6 +209,7 @@ export class PutForm {
 
   private keep(): void {
     const { draft } = this;
+    this.keptKey = draft.key;
     if (putDraft(draft)) {
       this.actions.keep(draft);
     }

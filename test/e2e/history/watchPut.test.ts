@@ -106,6 +106,14 @@ describe('putting keys inside a watch', () => {
     await page.keyboard.type('x');
     await untilField('Key', '/app/first');
     for (const name of ['Key', 'Value']) {
+      await field(name).press('ControlOrMeta+A');
+      await field(name).press('Delete');
+    }
+    await row('value: two').click();
+    await untilField('Key', '/app/second');
+    await field('Value').evaluate(value => [1, 2].map(() => value.ownerDocument.execCommand('undo')));
+    assert.equal(await field('Key').inputValue(), '/app/second', 'Undo does not bring back a part of an earlier key');
+    for (const name of ['Key', 'Value']) {
       await field(name).clear();
     }
   });
