@@ -15,6 +15,7 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type JsonObject, type JsonValue, objectAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
 import { concealValue } from '../../core/kubernetes/secrets/concealValue';
+import { isSecretName } from '../../core/kubernetes/secrets/secretNames';
 import { shownMessage } from '../../core/kubernetes/secrets/shownValue';
 import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
 import type { Cell } from '../../core/kubernetes/tables/cells';
@@ -81,6 +82,10 @@ export async function openObjectRows(
   // For an agent, the whole value is already concealed.
   const hides = hidesSecrets && !context.conceal;
   const messageColumn = hides && what === 'event' ? layout.columns.findIndex(({ title }) => title === 'MESSAGE') : -1;
+  // A column SECRET usually has the name of one.
+  const isSecretColumn = layout.columns.map(
+    ({ title }) => hides && what === 'customResource' && isSecretName(title.toLowerCase()) && !title.includes('SECRET'),
+  );
   const readValue = async (stored: KeyValue) => {
     const value =
       context.conceal || isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
@@ -92,6 +97,9 @@ export async function openObjectRows(
   const cleanCell = (cell: Cell, column: number) => {
     if (typeof cell !== 'string') {
       return cell;
+    }
+    if (isSecretColumn[column] && cell !== '') {
+      return '…';
     }
     return copiedText(cleanText(column === messageColumn ? shownMessage(cell.slice(0, 4 * maxCellLength), []) : cell));
   };

@@ -238,17 +238,36 @@ describe('a live table', function () {
   it('hides credentials in the columns of a custom resource, in Events and behind escapes', async () => {
     const put = (key: string, object: object | string) =>
       writer.put(bytesFromText(key), bytesFromText(typeof object === 'string' ? object : JSON.stringify(object)));
-    const spec = { password: 'hunter1', url: 'pg://u:hunter2@h/d', auth: { token: 'hunter3' }, secretName: 'db-login' };
-    const columns = Object.keys(spec).map(name => ({ name, type: 'string', jsonPath: `.spec.${name}` }));
+    const spec = {
+      password: 'hunter1',
+      p: 'hunter6',
+      url: 'pg://u:hunter2@h/d',
+      auth: { token: 'hunter3' },
+      secretName: 'db-login',
+    };
+    const titles: Record<string, string> = { p: 'Password', secretName: 'Secret' };
+    const columns = Object.keys(spec).map(name => ({
+      name: titles[name] ?? name,
+      type: 'string',
+      jsonPath: `.spec.${name}`,
+    }));
     await put('/registry/apiextensions.k8s.io/customresourcedefinitions/dbs.example.com', {
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
       spec: { versions: [{ storage: true, additionalPrinterColumns: columns }] },
     });
     await put('/registry/example.com/dbs/shop/one', { apiVersion: 'example.com/v1', kind: 'Db', metadata: {}, spec });
-    await put('/registry/events/shop/e', { apiVersion: 'v1', kind: 'Event', message: 'dial pg://u:hunter4@h/d' });
+    await put('/registry/events/shop/e', {
+      apiVersion: 'v1',
+      kind: 'Event',
+      message: 'Error: secret: not found, pg://u:hunter4@h/d',
+    });
     await put('/escaped/config', '{"pass\\u0077ord":"hunter5"}');
-    const harmless = { '/registry/example.com/dbs/': 'db-login', '/registry/events/': 'dial', '/escaped/': 'config' };
+    const harmless = {
+      '/registry/example.com/dbs/': 'db-login',
+      '/registry/events/': 'not found',
+      '/escaped/': 'config',
+    };
     for (const [prefix, text] of Object.entries(harmless)) {
       await open(prefix);
       const line = await eventually('the row', () => table.draw('').rows[0]?.cells.join(' ') ?? assert.fail());

@@ -115,8 +115,9 @@ function* findAssignedSecrets(text: string): Generator<string, void, undefined> 
   let valueBefore: string | undefined;
   for (const { 0: all, 1: name = '', 2: value = '', index } of findMatches(text, assignment)) {
     const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
-    // An error such as "failed to fetch token: timed out".
+    // An error such as "failed to fetch token: timed out" or "secret: not found".
     const isProse = () =>
+      text.startsWith('not found', index + all.length) ||
       /^[a-z] [a-z]+: [a-z]+:? $/.test(text.slice(Math.max(0, index - 2), index + all.length + value.length + 1));
     if (isSecret && !noValue.test(value) && !refersToSecret(name, value) && !isProse()) {
       yield value;
