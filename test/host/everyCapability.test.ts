@@ -52,7 +52,7 @@ const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in C
   health: { input: { thresholds: patience }, varies: 'numbers' },
   members: { input: { thresholds: patience }, varies: 'numbers' },
   load: { varies: 'rows' },
-  get: { input: { key: 'deployments -A' }, command: 'openAsTable', target: { prefix: bytesFromText(deployments) } },
+  get: { input: { key: 'deployments -A' } },
   list: { input: { prefix: deployments } },
   search: { input: { text: 'collector' } },
   changes: { target: { hasAllHistory: true }, varies: 'rows' },
@@ -84,6 +84,8 @@ const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in C
 /** What VS Code shows in a separate view, in an editor or in a file, instead of a report. */
 const withoutReport: readonly CapabilityName[] = [
   'members',
+  // integration/browse/liveTable.test.ts compares its table.
+  'get',
   'list',
   'locks',
   'search',
