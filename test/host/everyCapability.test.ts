@@ -133,6 +133,7 @@ describe('every reading capability', function () {
   const { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } = vscode.window;
   let cluster: TestCluster;
   let folder: string;
+  let reads: NodeJS.Timeout | undefined;
 
   async function openFile(name: string, content: Uint8Array): Promise<Subject> {
     const path = join(folder, name);
@@ -170,12 +171,15 @@ describe('every reading capability', function () {
     await writeFile(join(folder, 'seed.db'), database);
     await startCluster(join(folder, 'seed.db'));
     await setThresholds(patience);
+    // Each front end measures the load at a different time, so there must always be some.
+    reads = setInterval(() => void cluster.get(deployment).catch(() => undefined), 100);
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });
     await closeEditors();
   });
   after(async () => {
+    clearInterval(reads);
     Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
     await setThresholds(undefined);
     await cluster?.stop();

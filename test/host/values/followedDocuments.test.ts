@@ -22,6 +22,8 @@ describe('documents whose keys other clients write', function () {
 
   before(async () => {
     cluster = await startTestCluster();
+    // The tree watches its keys, too.
+    await vscode.commands.executeCommand('workbench.view.explorer');
   });
   after(() => cluster?.stop());
   afterEach(closeEditors);

@@ -56,6 +56,7 @@ describe('live rows', function () {
         await near.put(bytes('app/large'), new Uint8Array(7));
         await eventually('the last value', () => assert.equal(live.rows.get('app/large')?.cells, 7));
       } finally {
+        link.narrow(Number.POSITIVE_INFINITY);
         far.close();
         await link.close();
       }

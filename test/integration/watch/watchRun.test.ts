@@ -59,7 +59,11 @@ describe('the run of a watch on a real etcd', function () {
     await eventually('two waiting events', () => assert.equal(figures().waiting, 2));
     assert.equal(rows().length, 2);
     model.resume();
-    assert.deepEqual(rows().slice(1), ['created /paused/a', 'updated /paused/a one → two', 'deleted /paused/a']);
+    assert.deepEqual(rows().slice(1), [
+      'created /paused/a value: one',
+      'updated /paused/a one → two',
+      'deleted /paused/a last value: two',
+    ]);
     await eventually('one watch', async () => assert.equal(await watchersOf(etcd), 1));
     run.stop();
     await ended;
