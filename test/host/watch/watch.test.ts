@@ -21,6 +21,8 @@ describe('a watch', function () {
 
   before(async () => {
     cluster = await startTestCluster();
+    // The tree watches its keys, too.
+    await vscode.commands.executeCommand('workbench.view.explorer');
   });
   after(() => cluster?.stop());
   afterEach(closeEditors);
