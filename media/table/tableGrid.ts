@@ -13,6 +13,7 @@ import { element, icon, setAttributes, setCutText, setText } from '../ui/element
 import { type Column, Grid, type Viewport } from '../ui/grid';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
+import { isMac } from '../ui/platform';
 import { fitColumns } from './fitColumns';
 
 const steps: Readonly<Record<string, Step>> = {
@@ -183,8 +184,6 @@ function measureDigit(): number {
   probe.remove();
   return width;
 }
-
-const isMac = navigator.userAgent.includes('Macintosh');
 
 /** With Ctrl, or with Cmd on macOS. */
 const commandKeys: Readonly<Record<string, 'selectAll' | 'copySelected' | 'deleteSelected' | undefined>> = {

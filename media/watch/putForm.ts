@@ -2,6 +2,7 @@ import { type FillView, type PutDraft, type PutNote, type PutResult, putDraft } 
 import { type ButtonOptions, button, failureText } from '../ui/controls';
 import { element, setText } from '../ui/element';
 import { l10n } from '../ui/l10n';
+import { isMac } from '../ui/platform';
 
 export interface PutFormActions {
   /** Reads the current state of the key of a row. Returns nothing if the row no longer exists. */
@@ -17,8 +18,6 @@ export interface PutFormActions {
 
 /** Milliseconds that a row must stay selected before its key is read, so that a held arrow key reads nothing. */
 const selectionPause = 60;
-
-const isMac = navigator.userAgent.includes('Macintosh');
 
 /** The fields and the button that write one key, and a line with the result. */
 export class PutForm {

@@ -1,0 +1,2 @@
+/** On macOS, shortcuts use Cmd instead of Ctrl. */
+export const isMac = navigator.userAgent.includes('Macintosh');
