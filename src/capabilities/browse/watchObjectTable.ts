@@ -183,7 +183,9 @@ class WatchNotices {
       report(problem);
     } else if (freshness.kind === 'live' && reportedKinds.size > 0) {
       reportedKinds.clear();
-      report(l10n.t('The table is live again. Of the changes in between, only the last of each object was printed.'));
+      report(
+        l10n.t('The table is live again. For the time in between, only the latest state of each object was printed.'),
+      );
     }
   }
 }
