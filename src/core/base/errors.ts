@@ -27,6 +27,7 @@ export type ErrorCode =
   | 'tls.expired'
   | 'tls.notYetValid'
   | 'tls.wrongHost'
+  | 'tls.invalidCertificate'
   | 'tls.clientCertificateRequired'
   | 'tls.clientCertificateRejected'
   | 'tls.badCertificateFile'

@@ -6,12 +6,14 @@ import { operationTexts } from './texts/operationTexts';
 import { reachingTexts } from './texts/reachingTexts';
 import { snapshotTexts } from './texts/snapshotTexts';
 import { storeTexts } from './texts/storeTexts';
+import { tlsTexts } from './texts/tlsTexts';
 import { userTexts } from './texts/userTexts';
 
 /** Returns the texts of all error codes. A code without texts does not compile. */
 export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
   return {
     ...reachingTexts(),
+    ...tlsTexts(),
     ...storeTexts(),
     ...snapshotTexts(),
     ...operationTexts(),

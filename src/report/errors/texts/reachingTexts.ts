@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { type ErrorTexts, ending, reportedReason, sentences } from './errorText';
+import { type ErrorTexts, ending, sentences } from './errorText';
 import { tunnelReason } from './tunnelTexts';
 
 /** Returns the texts of errors that prevent a connection to a cluster, or access to it. */
-export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
+export function reachingTexts(): ErrorTexts<'connection' | 'auth'> {
   return {
     'connection.refused': {
       summary: l10n.t('connection refused'),
@@ -120,131 +120,6 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       summary: l10n.t('no access'),
       sentence: ({ cluster, fact }) =>
         sentences(l10n.t('{cluster} cannot be accessed.', { cluster }), tunnelReason(fact)),
-    },
-    'tls.unknownAuthority': {
-      summary: l10n.t('unknown certificate authority'),
-      sentence: ({ cluster, caFile }) =>
-        caFile === undefined
-          ? l10n.t(
-              'This machine does not trust the CA that signed the certificate of {cluster}. Edit the connection and choose the CA certificate of this cluster.',
-              { cluster },
-            )
-          : l10n.t(
-              "{file} did not sign this server's certificate. Edit {cluster} and choose the CA certificate of this cluster.",
-              { file: caFile, cluster },
-            ),
-    },
-    'tls.expired': {
-      summary: l10n.t('certificate expired'),
-      sentence: ({ cluster, fact }) =>
-        sentences(
-          l10n.t('The server certificate of {cluster} has expired.', { cluster }),
-          ending(fact('validTo'), date => l10n.t('It was valid until {date}.', { date })),
-          l10n.t('Renew it on the server. If that was done, check the clock of this machine.'),
-        ),
-    },
-    'tls.notYetValid': {
-      summary: l10n.t('certificate not yet valid'),
-      sentence: ({ cluster, fact }) =>
-        sentences(
-          l10n.t('The server certificate of {cluster} is not valid yet.', { cluster }),
-          ending(fact('validFrom'), date => l10n.t('It is valid from {date}.', { date })),
-          l10n.t('Check the clocks of this machine and of the machine that issued the certificate.'),
-        ),
-    },
-    'tls.wrongHost': {
-      summary: l10n.t('certificate for a different host'),
-      sentence: ({ cluster, fact }) =>
-        sentences(
-          ending(fact('host'), host =>
-            l10n.t('The server certificate of {cluster} is not valid for {host}.', { cluster, host }),
-          ) ?? l10n.t('The server certificate of {cluster} is for a different host.', { cluster }),
-          ending(fact('names'), names => l10n.t('It is valid for {names}.', { names })),
-          l10n.t('Use one of these names in the endpoint, or as the server name of the connection.'),
-          l10n.t('If they belong to a different member, issue a separate certificate for this one instead.'),
-        ),
-    },
-    'tls.clientCertificateRequired': {
-      summary: l10n.t('client certificate required'),
-      sentence: ({ cluster }) =>
-        l10n.t(
-          '{cluster} requires a client certificate. Edit the connection and choose a client certificate and its key. With kubeadm, the certificates are in /etc/kubernetes/pki/etcd on the control plane nodes.',
-          { cluster },
-        ),
-    },
-    'tls.clientCertificateRejected': {
-      summary: l10n.t('client certificate rejected'),
-      sentence: ({ cluster, fact }) =>
-        ending(fact('expiredAt'), date =>
-          l10n.t(
-            '{cluster} rejected the client certificate because it expired on {date}. Renew it, then edit the connection if the file has a new name.',
-            { cluster, date },
-          ),
-        ) ??
-        (fact('usage') === 'notClient'
-          ? l10n.t(
-              '{cluster} rejected the client certificate: its extended key usage does not include client authentication (clientAuth). Choose a client certificate, or issue this one again with that usage.',
-              { cluster },
-            )
-          : l10n.t(
-              '{cluster} rejected the client certificate. Either the CA of the cluster did not sign it, or it is revoked, or --trusted-ca-file of the member names a different CA.',
-              { cluster },
-            )),
-    },
-    'tls.badCertificateFile': {
-      summary: l10n.t('bad certificate file'),
-      sentence: ({ cluster, fact }) => {
-        const file = fact('path') ?? l10n.t('A certificate or key of the connection');
-        switch (fact('reason')) {
-          case 'noCertificate':
-            return l10n.t(
-              '{file} does not contain a certificate in PEM format. Edit {cluster} and choose another file.',
-              { file, cluster },
-            );
-          case 'noKey':
-            return l10n.t(
-              '{file} does not contain a private key in PEM format. Edit {cluster} and choose another file.',
-              { file, cluster },
-            );
-          case 'missing':
-            return l10n.t(
-              '{cluster} has a client certificate without its key, or the reverse. Edit the connection and choose both.',
-              { cluster },
-            );
-          default:
-            return l10n.t(
-              '{file} is corrupted, or not a valid certificate or key. Edit {cluster} and choose another file.',
-              { file, cluster },
-            );
-        }
-      },
-    },
-    'tls.keyMismatch': {
-      summary: l10n.t('key and certificate do not match'),
-      sentence: ({ cluster }) =>
-        l10n.t(
-          'The client key of {cluster} does not belong to its client certificate. Edit the connection and choose a certificate and its own key.',
-          { cluster },
-        ),
-    },
-    'tls.badPassphrase': {
-      summary: l10n.t('wrong passphrase'),
-      sentence: ({ cluster, fact }) =>
-        fact('missing') === 'true'
-          ? l10n.t('The client key of {cluster} is encrypted. Connect again and enter its passphrase.', { cluster })
-          : l10n.t(
-              'This passphrase does not decrypt the client key of {cluster}. Connect again and enter another one.',
-              { cluster },
-            ),
-    },
-    'tls.other': {
-      summary: l10n.t('TLS failed'),
-      sentence: ({ cluster, fact }) =>
-        sentences(
-          l10n.t('Could not establish a TLS connection to {cluster}.', { cluster }),
-          reportedReason(fact('alert', 'reason')),
-          l10n.t('Check the certificates of the connection and the TLS versions that the server allows.'),
-        ),
     },
     'auth.failed': {
       summary: l10n.t('wrong user or password'),

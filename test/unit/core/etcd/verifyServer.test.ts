@@ -1,0 +1,87 @@
+/** What the comparison with etcdctl cannot show: names that require DNS, and rules that depend on the release of Go that has built it. */
+
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { findDistrust } from '../../../../src/core/etcd/tls/verifyServer';
+import {
+  authorityShape,
+  type CertificateShape,
+  type Issued,
+  issueCertificate,
+  nameConstraints,
+  serverShape,
+} from '../../../support/etcd/issueCertificate';
+import { seededRandom } from '../../../support/seededRandom';
+
+describe('findDistrust', () => {
+  const root = issueCertificate({ ...authorityShape, commonName: 'root' });
+  const parse = ({ certificate }: Issued) => new X509Certificate(certificate);
+  const expecting = (host: string, ca = root) => ({ endpoint: host, host, ca: Buffer.from(ca.certificate) });
+  const judge = (changes: Partial<CertificateShape>, host = '127.0.0.1', ca = root) =>
+    findDistrust([parse(issueCertificate({ ...serverShape, ...changes }, ca))], expecting(host, ca));
+
+  const names: readonly (readonly [name: string, host: string, isValid: boolean])[] = [
+    ['*.corp.test', 'etcd.corp.test', true],
+    ['*.etcd', 'member1.etcd', true],
+    ['etcd.corp.test', 'etcd.corp.test.', true],
+    ['etcd_1', 'ETCD_1', true],
+    ['::1', '0:0:0:0:0:0:0:1', true],
+    ['*.corp.test', 'corp.test', false],
+    ['*.corp.test', 'a.etcd.corp.test', false],
+    ['etcd*.corp.test', 'etcd1.corp.test', false],
+    ['a.*.test', 'a.corp.test', false],
+    ['etcd.corp.test.', 'etcd.corp.test', false],
+    ['*.0.0.1', '127.0.0.1', false],
+    ['::1', '127.0.0.1', false],
+  ];
+  for (const [name, host, isValid] of names) {
+    it(`${isValid ? 'accepts' : 'rejects'} ${name} for ${host}`, () => {
+      assert.equal(judge({ hosts: [name] }, host)?.code, isValid ? undefined : 'tls.wrongHost');
+    });
+  }
+
+  it('rejects a wildcard that covers an excluded host', () => {
+    const extensions = [nameConstraints('excluded', 'etcd.corp.test')];
+    const ca = issueCertificate({ ...authorityShape, commonName: 'constrained', extensions });
+    assert.equal(judge({ hosts: ['*.corp.test'] }, 'etcd.corp.test', ca)?.facts.reason, 'nameConstraints');
+  });
+
+  it('rejects a negative serial number', () => {
+    assert.equal(judge({ serial: Buffer.from([0x91, 1]) })?.facts.reason, 'negativeSerial');
+  });
+
+  it('trusts nobody without a certificate, or without authorities', () => {
+    assert.equal(findDistrust([], expecting('127.0.0.1'))?.facts.reason, 'malformed');
+    const sent = [parse(issueCertificate(serverShape, root)), parse(root)];
+    assert.equal(findDistrust(sent, { ...expecting('127.0.0.1'), ca: undefined })?.code, 'tls.unknownAuthority');
+  });
+
+  it('ends for certificates that all sign each other', () => {
+    const twins = Array.from({ length: 19 }, () =>
+      issueCertificate({ ...authorityShape, commonName: 'root', key: root.keys }),
+    );
+    const sent = [issueCertificate(serverShape, root), ...twins].map(parse);
+    const stranger = issueCertificate({ ...authorityShape, commonName: 'stranger' });
+    assert.equal(findDistrust(sent, expecting('127.0.0.1', stranger))?.code, 'tls.unknownAuthority');
+  });
+
+  it('trusts no certificate in which a bit has changed, and never throws', () => {
+    const { raw } = parse(issueCertificate(serverShape, root));
+    const random = seededRandom(1);
+    for (let at = 0; at < raw.length; at++) {
+      const changed = Buffer.from(raw);
+      changed.writeUInt8(raw.readUInt8(at) ^ (1 << random.below(8)), at);
+      let certificate: X509Certificate;
+      try {
+        certificate = new X509Certificate(changed);
+      } catch {
+        // The handshake would have failed.
+        continue;
+      }
+      // The library writes some malformed bytes back in their proper form.
+      if (!certificate.raw.equals(raw)) {
+        assert.ok(findDistrust([certificate], expecting('127.0.0.1')), `Byte ${at}`);
+      }
+    }
+  });
+});
