@@ -1,9 +1,9 @@
 /** Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its client port. */
 import type { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { throwIfAborted } from '../base/errors';
+import { connectUnverified } from '../etcd/tls/connectTls';
 
 export interface PortAnswer {
   readonly url: string;
@@ -30,10 +30,9 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMilliseconds);
   const signal = AbortSignal.any([limit.signal, ...(cancel ? [cancel] : [])]);
-  const tcp = connectTcp({ host, port: Number(port) || (protocol === 'https:' ? 443 : 80) }).on(
-    'error',
-    () => undefined,
-  );
+  const isSecure = protocol === 'https:';
+  const target = { url, isSecure, host, port: Number(port) || (isSecure ? 443 : 80) };
+  const tcp = connectTcp({ host, port: target.port }).on('error', () => undefined);
   let socket: Socket = tcp;
   let state: PortAnswer['state'] = 'noAnswer';
   let certificate: X509Certificate | undefined;
@@ -41,8 +40,8 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
   try {
     await once(tcp, 'connect', { signal });
     state = 'silent';
-    if (protocol === 'https:') {
-      const tls = connectTls({ socket: tcp, rejectUnauthorized: false, ...(isIP(host) === 0 && { servername: host }) });
+    if (isSecure) {
+      const tls = connectUnverified({ target, tls: {}, socket: tcp });
       socket = tls.on('error', () => undefined);
       await once(tls, 'secureConnect', { signal });
       [state, certificate] = ['answers', tls.getPeerX509Certificate()];

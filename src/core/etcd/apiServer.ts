@@ -1,5 +1,5 @@
-import { Agent } from 'node:https';
-import { directRequest } from './members/httpGet';
+import { directRequest, SecureAgent } from './members/httpGet';
+import { connectUnverified } from './tls/connectTls';
 import { requestAddressOf, type Target } from './transport';
 
 export interface ReachOptions {
@@ -27,8 +27,8 @@ export function isApiServer(target: Target, { timeoutMilliseconds, signal }: Rea
     const call = directRequest({
       ...requestAddressOf(target),
       path: '/version',
-      agent: new Agent(),
-      rejectUnauthorized: false,
+      agent: new SecureAgent(),
+      connect: () => connectUnverified({ target, tls: {} }),
       signal,
     });
     const timer = setTimeout(() => end(false), timeoutMilliseconds);

@@ -1,24 +1,15 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
 
-import type { Socket } from 'node:net';
-import { checkServerIdentity } from 'node:tls';
-import {
-  type ChannelCredentials,
-  Client,
-  type ClientOptions,
-  connectivityState,
-  credentials,
-  type Metadata,
-  type ServiceError,
-} from '@grpc/grpc-js';
+import { Client, type ClientOptions, connectivityState, type Metadata, type ServiceError } from '@grpc/grpc-js';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from '../base/onAbort';
 import { withSignal } from './abort';
 import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { reach } from './reach';
+import { MemberCredentials } from './tls/memberCredentials';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, nameToAskFor, type Target, type Transport } from './transport';
+import { addressOf, type Target, type Transport } from './transport';
 import type { EncodedRequest } from './wire';
 
 export interface ChannelOptions {
@@ -252,27 +243,6 @@ function untilReady(client: Client, deadline: number): Promise<void> {
   });
 }
 
-/**
- * Lets a signal destroy the last socket that these credentials have secured. Closing a client leaves one whose handshake hangs, and gRPC shows
- * its sockets only to a `SecureConnector` (@grpc/grpc-js 1.14, transport.ts).
- */
-function withDestroyedSocket(security: ChannelCredentials, signal: AbortSignal): ChannelCredentials {
-  const create = security._createSecureConnector.bind(security);
-  let last: Socket | undefined;
-  signal.addEventListener('abort', () => last?.destroy());
-  security._createSecureConnector = (...given) => {
-    const connector = create(...given);
-    const connect = connector.connect.bind(connector);
-    connector.connect = async socket => {
-      throwIfAborted(signal);
-      last = socket;
-      return connect(socket);
-    };
-    return connector;
-  };
-  return security;
-}
-
 /** @param failed Fires if the connection is given up before it is ready. */
 function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOptions, failed: AbortSignal): Client {
   const dialed = addressOf(endpoint);
@@ -281,15 +251,7 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
     'path' in dialed
       ? `unix:${dialed.path}`
       : `dns:///${dialed.host.includes(':') ? `[${dialed.host}]` : dialed.host}:${dialed.port}`;
-  const name = tls.serverName ?? endpoint.host;
-  const security = endpoint.isSecure
-    ? credentials.createSsl(tls.ca, tls.key, tls.certificate, {
-        checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
-      })
-    : credentials.createInsecure();
   const options: ClientOptions = {
-    // gRPC always sends a server name, and Node.js refuses an address in its place since version 25 (DEP0123).
-    'grpc.ssl_target_name_override': nameToAskFor(endpoint, name).servername ?? 'etcd.invalid',
     ...(tls.serverName !== undefined && { 'grpc.default_authority': tls.serverName }),
     'grpc.max_receive_message_length': maxReceivedBytes,
     // Closing the channel then also closes its sockets, instead of leaving them in a shared pool.
@@ -311,5 +273,5 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
     'grpc.initial_reconnect_backoff_ms': 250,
     'grpc.max_reconnect_backoff_ms': 2000,
   };
-  return new Client(address, withDestroyedSocket(security, failed), options);
+  return new Client(address, new MemberCredentials(endpoint, tls, failed), options);
 }

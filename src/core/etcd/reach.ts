@@ -5,20 +5,15 @@
  * The check sends the HTTP/2 connection preface (RFC 9113, 3.4). A gRPC server responds with a SETTINGS frame.
  */
 
-import { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, type Socket } from 'node:net';
-import {
-  connect as connectTls,
-  createSecureContext,
-  type DetailedPeerCertificate,
-  type SecureContext,
-  type TLSSocket,
-} from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { type ErrorFacts, EtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from '../base/onAbort';
 import { isApiServer, type ReachOptions } from './apiServer';
+import { findClientFlaws } from './tls/clientFlaws';
+import { checkServer, connectUnverified, loadSecureContext } from './tls/connectTls';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, nameToAskFor, type Target } from './transport';
+import { addressOf, type Target } from './transport';
 
 /** The last stage that a connection reached. */
 type Stage = 'tcp' | 'tls' | 'http2';
@@ -30,9 +25,8 @@ interface Answer {
   readonly bytes?: Buffer;
   readonly error?: NodeJS.ErrnoException;
   readonly isTimeout?: boolean;
-  /** The reason why the server's certificate is not trusted, as the error code of OpenSSL or Node. */
-  readonly distrust?: string;
-  readonly certificate?: DetailedPeerCertificate;
+  /** The reason why the server's certificate is not trusted. */
+  readonly distrust?: EtcdscopeError;
 }
 
 /** The connection preface, followed by an empty SETTINGS frame: length 0, type 4, no flags, stream 0. */
@@ -49,8 +43,8 @@ const maxRefusalBytes = 2000;
  *
  * @throws {EtcdscopeError} a `connection.…` or `tls.…` code; facts `endpoint` and, if applicable, `stage` (`tcp`, `tls`,
  * `http2`), `isAccepted` (set if the server is silent after it has accepted the connection),
- * `reason` (the code of the system or of OpenSSL), `host`, `names`, `subject`, `issuer`, `validFrom`,
- * `validTo`, `expiredAt` and `usage` (of the client certificate), `alert`, `answer` (`http1`, `noHttp2`, `closed`, `unknown`);
+ * `reason` (the code of the system or of OpenSSL), those of `findDistrust` and `findClientFlaws`, `alert`,
+ * `answer` (`http1`, `noHttp2`, `closed`, `closedAfterHandshake`, `mayRequireCertificate`, `unknown`);
  * `cancelled` if the signal fires.
  */
 export async function reach(endpoint: Target, tls: TlsMaterial, options: ReachOptions): Promise<void> {
@@ -80,11 +74,10 @@ async function diagnose(
     return answer.isTimeout ? problem('connection.timeout', { stage: 'tcp' }) : tcpProblem(endpoint, answer.error);
   }
   if (answer.distrust !== undefined) {
-    const found = distrustProblem(endpoint, tls, answer.distrust, answer.certificate);
     // The certificate of etcd would not help here.
-    return found.code === 'tls.unknownAuthority' && (await isApiServer(endpoint, briefly))
+    return answer.distrust.code === 'tls.unknownAuthority' && (await isApiServer(endpoint, briefly))
       ? problem('connection.apiServer')
-      : found;
+      : answer.distrust;
   }
   if (answer.isTimeout) {
     return problem('connection.timeout', { stage: answer.stage, isAccepted: true });
@@ -92,6 +85,14 @@ async function diagnose(
   const alert = endpoint.isSecure ? alertOf(answer.error) : undefined;
   if (alert !== undefined) {
     return alertProblem(endpoint, tls, alert, answer.error);
+  }
+  if (answer.error?.code === 'ERR_SSL_KEY_USAGE_BIT_INCORRECT') {
+    // Only BoringSSL requires this bit, and it has no switch for it (ssl/tls13_both.cc).
+    return problem('tls.invalidCertificate', { reason: 'noDigitalSignature' });
+  }
+  if (tls.certificate && answer.stage === 'http2' && endpoint.isSecure && !answer.bytes?.length) {
+    // etcd does this for a revoked certificate, and for all if it cannot read its revocation list (client/pkg/transport/listener_tls.go).
+    return problem('tls.other', { answer: 'closedAfterHandshake' });
   }
   if (endpoint.isSecure && answer.stage === 'tls') {
     const plain = await ask(endpoint, undefined, briefly);
@@ -190,44 +191,6 @@ function tcpProblem(endpoint: Target, error: NodeJS.ErrnoException | undefined):
   }
 }
 
-function distrustProblem(
-  endpoint: Target,
-  tls: TlsMaterial,
-  distrust: string,
-  certificate: DetailedPeerCertificate | undefined,
-): EtcdscopeError {
-  const facts = {
-    endpoint: endpoint.url,
-    reason: distrust,
-    subject: certificate?.subject?.CN?.toString().slice(0, 200),
-    issuer: certificate?.issuer?.CN?.toString().slice(0, 200),
-  };
-  const validity = { validFrom: certificate?.valid_from, validTo: certificate?.valid_to };
-  switch (distrust) {
-    case 'CERT_HAS_EXPIRED':
-      return new EtcdscopeError('tls.expired', { ...facts, ...validity });
-    case 'CERT_NOT_YET_VALID':
-      return new EtcdscopeError('tls.notYetValid', { ...facts, ...validity });
-    case 'ERR_TLS_CERT_ALTNAME_INVALID':
-      return new EtcdscopeError('tls.wrongHost', {
-        ...facts,
-        host: tls.serverName ?? endpoint.host,
-        names: certificate?.subjectaltname?.slice(0, 1000) ?? '',
-      });
-    case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
-    case 'UNABLE_TO_GET_ISSUER_CERT':
-    case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
-    case 'DEPTH_ZERO_SELF_SIGNED_CERT':
-    case 'SELF_SIGNED_CERT_IN_CHAIN':
-    case 'CERT_UNTRUSTED':
-    // An authority with the same name but a different key.
-    case 'CERT_SIGNATURE_FAILURE':
-      return new EtcdscopeError('tls.unknownAuthority', facts);
-    default:
-      return new EtcdscopeError('tls.other', facts);
-  }
-}
-
 /** Returns the TLS alert that the server sent, as named in the error codes of OpenSSL and BoringSSL. */
 function alertOf(error: NodeJS.ErrnoException | undefined): string | undefined {
   return /^ERR_SSL_\w*?ALERT_(\w+)$/.exec(error?.code ?? '')?.[1];
@@ -245,40 +208,26 @@ function alertProblem(
     return new EtcdscopeError('connection.notEtcd', { ...facts, answer: 'noHttp2' }, { cause });
   }
   if (/CERTIFICATE|UNKNOWN_CA|ACCESS_DENIED/.test(alert)) {
-    // Go sends `bad certificate` for an expired certificate, as for any other that it rejects.
+    // Before 1.21, Go sends `bad certificate` whatever the reason is.
     return tls.certificate
-      ? new EtcdscopeError('tls.clientCertificateRejected', { ...facts, ...flawsOf(tls.certificate) }, { cause })
+      ? new EtcdscopeError(
+          'tls.clientCertificateRejected',
+          { ...facts, ...findClientFlaws(tls.certificate) },
+          { cause },
+        )
       : new EtcdscopeError('tls.clientCertificateRequired', facts, { cause });
   }
-  return new EtcdscopeError('tls.other', { ...facts, reason: cause?.code }, { cause });
-}
-
-/** clientAuth and anyExtendedKeyUsage (RFC 5280, 4.2.1.12). */
-const clientUsages = ['1.3.6.1.5.5.7.3.2', '2.5.29.37.0'];
-
-/** Returns the reasons for a rejection that the client certificate itself shows. */
-function flawsOf(pem: Buffer): ErrorFacts {
-  // `keyUsage` is the extended one. Without it, which the types of Node do not foresee, every usage is permitted.
-  const { validTo, keyUsage = clientUsages } = new X509Certificate(pem);
-  return {
-    ...(Date.parse(validTo) < Date.now() && { expiredAt: validTo }),
-    ...(!keyUsage.some(usage => clientUsages.includes(usage)) && { usage: 'notClient' }),
-  };
-}
-
-const secureContexts = new WeakMap<TlsMaterial, SecureContext>();
-
-/** Parses each TLS material once, because the authorities of a system block the process for about 100 ms. */
-function loadSecureContext(tls: TlsMaterial): SecureContext {
-  const context = secureContexts.get(tls) ?? createSecureContext({ ca: tls.ca, cert: tls.certificate, key: tls.key });
-  secureContexts.set(tls, context);
-  return context;
+  // With TLS 1.2, Go sends this alert if a client certificate is missing, but also if there is no common cipher suite.
+  const answer = alert === 'HANDSHAKE_FAILURE' && !tls.certificate ? 'mayRequireCertificate' : undefined;
+  return new EtcdscopeError('tls.other', { ...facts, answer, reason: cause?.code }, { cause });
 }
 
 /** Connects, sends the preface, and waits for the first bytes. A failed connection is an answer too. The socket is closed when this resolves. */
 function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptions): Promise<Answer> {
-  // This comes before the timer, so that our own work is not taken for silence of the server.
-  const secureContext = tls && loadSecureContext(tls);
+  if (tls) {
+    // This comes before the timer, so that our own work is not taken for silence of the server.
+    loadSecureContext(tls);
+  }
   return new Promise(resolve => {
     let stage: Stage = 'tcp';
     let secure: TLSSocket | undefined;
@@ -309,26 +258,15 @@ function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptio
         return;
       }
       stage = 'tls';
-      secure = connectTls({
-        socket: tcp,
-        // `host` is compared with the certificate.
-        host: tls.serverName ?? endpoint.host,
-        ...nameToAskFor(endpoint, tls.serverName),
-        secureContext,
-        // Node ignores this beside a context. It tells VS Code to add no authorities (microsoft/vscode-proxy-agent, patchTlsConnect).
-        ca: tls.ca,
-        ALPNProtocols: ['h2'],
-        // Checked below, while the certificate is still available.
-        rejectUnauthorized: false,
-      });
-      const socket = secure;
+      const connection = { target: endpoint, tls, protocol: 'h2', socket: tcp } as const;
+      const socket = connectUnverified(connection);
+      secure = socket;
       listen(socket);
       socket.once('secureConnect', () => {
         stage = 'http2';
-        if (!socket.authorized) {
-          // Declared as an Error, but Node sets it to the error code if there is one.
-          const distrust = String(socket.authorizationError);
-          finish({ distrust, certificate: socket.getPeerCertificate(true) });
+        const distrust = checkServer(socket, connection);
+        if (distrust) {
+          finish({ distrust });
           return;
         }
         socket.write(greeting);

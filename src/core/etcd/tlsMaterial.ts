@@ -1,5 +1,6 @@
 /** Checks the configured certificates and keys before any connection is opened. */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { createSecureContext } from 'node:tls';
 import { EtcdscopeError } from '../base/errors';
 
 /** The certificates and the key of a TLS connection: their contents, not file paths. */
@@ -31,8 +32,8 @@ export const maxPemBytes = 4 * 1024 * 1024;
 /**
  * Checks TLS options and decrypts the key.
  * @throws {EtcdscopeError} `tls.badCertificateFile` with facts `field` (`ca`, `certificate`, `key`) and `reason`
- * (`noCertificate`, `noKey`, `unreadable`, `missing`, `tooLarge`); `tls.badPassphrase` with fact `missing`, true if no
- * passphrase was given; `tls.keyMismatch` with fact `subject`.
+ * (`noCertificate`, `noKey`, `unreadable`, `missing`, `tooLarge`, `weak`); `tls.badPassphrase` with fact `missing`, true if no
+ * passphrase was given; `tls.keyMismatch` with fact `subject`, and `reason` `order` if a later certificate of the file matches.
  */
 export function checkTlsMaterial(options: TlsOptions): TlsMaterial {
   const ca = options.ca === undefined ? undefined : pem(options.ca, 'ca');
@@ -49,12 +50,26 @@ export function checkTlsMaterial(options: TlsOptions): TlsMaterial {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'missing' });
   }
   const certificate = pem(options.certificate, 'certificate');
-  const own = readCertificates(certificate, 'certificate');
+  const [own, ...others] = readCertificates(certificate, 'certificate');
   const key = readKey(pem(options.key, 'key'), options.passphrase);
   if (!own.checkPrivateKey(key)) {
-    throw new EtcdscopeError('tls.keyMismatch', { subject: oneLine(own.subject) });
+    const reason = others.some(other => other.checkPrivateKey(key)) ? 'order' : undefined;
+    throw new EtcdscopeError('tls.keyMismatch', { subject: oneLine(own.subject), reason });
   }
-  return { ...base, certificate, key: Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }) as string) };
+  const decrypted = Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }) as string);
+  checkUsable(certificate, decrypted);
+  return { ...base, certificate, key: decrypted };
+}
+
+/** OpenSSL refuses short keys and old signatures, with limits that depend on the release of Node. */
+function checkUsable(cert: Buffer, key: Buffer): void {
+  try {
+    createSecureContext({ cert, key, ca: [] });
+  } catch (cause) {
+    const isWeak = /TOO_(WEAK|SMALL)/.test((cause as NodeJS.ErrnoException).code ?? '');
+    const facts = { field: 'certificate', reason: isWeak ? 'weak' : 'unreadable' };
+    throw new EtcdscopeError('tls.badCertificateFile', facts, { cause });
+  }
 }
 
 function pem(given: Uint8Array | string, field: string): Buffer {
@@ -89,15 +104,14 @@ export function certificateBlocks(text: string): readonly string[] {
   return text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
 }
 
-/** Checks all certificates of a PEM file and returns the first. */
-function readCertificates(bytes: Buffer, field: string): X509Certificate {
-  const blocks = certificateBlocks(bytes.toString('latin1'));
-  if (blocks.length === 0) {
+/** Checks all certificates of a PEM file and returns them. */
+function readCertificates(bytes: Buffer, field: string): readonly [X509Certificate, ...X509Certificate[]] {
+  const [first, ...others] = certificateBlocks(bytes.toString('latin1'));
+  if (first === undefined) {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'noCertificate' });
   }
   try {
-    const [first] = blocks.map(block => new X509Certificate(block));
-    return first as X509Certificate;
+    return [new X509Certificate(first), ...others.map(block => new X509Certificate(block))];
   } catch (cause) {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'unreadable' }, { cause });
   }

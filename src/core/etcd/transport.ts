@@ -1,6 +1,4 @@
 /** The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of each endpoint. */
-import { isIP } from 'node:net';
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { EtcdscopeError } from '../base/errors';
 import type { Endpoint } from './endpoint';
 
@@ -42,16 +40,4 @@ export function addressOf({ address, host, port, socketPath }: Target): LocalAdd
 export function requestAddressOf(target: Target) {
   const address = addressOf(target);
   return 'path' in address ? { socketPath: address.path } : address;
-}
-
-/** Returns the TLS option that compares the certificate with the endpoint, and not with the address that was dialed. */
-export function identityCheckOf({ address, host }: Target, serverName: string | undefined) {
-  const check = (_: string, certificate: PeerCertificate) => checkServerIdentity(serverName ?? host, certificate);
-  return address || serverName ? { checkServerIdentity: check } : {};
-}
-
-/** Returns the TLS option with the name to send to the server. An address must not be sent (RFC 6066, 3). */
-export function nameToAskFor({ host }: Pick<Target, 'host'>, serverName?: string): { readonly servername?: string } {
-  const name = serverName ?? host;
-  return isIP(name) === 0 ? { servername: name } : {};
 }

@@ -127,7 +127,7 @@ describe('the form of a connection', function () {
     const reason = lines.at(-1) ?? '';
     assert.equal(step, '✗ TLS: unknown certificate authority');
     assert.equal(headline, "Could not connect to 'mistaken'.");
-    assert.ok(reason.startsWith(`${join(folder, 'other.crt')} did not sign this server's certificate.`), reason);
+    assert.ok(reason.includes(`signed by 'etcdscope test CA', which is not in ${join(folder, 'other.crt')}.`), reason);
     await untilSelected(page, 'Test Connection');
     await page.keyboard.press('Escape');
   });

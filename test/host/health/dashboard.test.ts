@@ -168,7 +168,7 @@ describe('the member dashboard', function () {
   it('says why there is nothing to show', async () => {
     const failed = open({ kind: 'failed', error: new EtcdscopeError('tls.unknownAuthority', { connectionId }) });
     await eventually('the failed view', () => assert.equal(failed.view?.phase, 'failed'));
-    assert.match(failed.view?.problem ?? '', /does not trust the CA/);
+    assert.match(failed.view?.problem ?? '', /which this machine does not trust/);
     failed.dispose();
     const ended = open({ kind: 'disconnected' });
     await eventually('the calm view', () => assert.equal(ended.view?.phase, 'closed'));

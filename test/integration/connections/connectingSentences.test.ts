@@ -23,7 +23,8 @@ const mistakes: readonly Mistake[] = [
     title: 'the CA of a different cluster',
     server: { tls: 'server' },
     tls: ({ otherCa }) => ({ ca: otherCa }),
-    sentence: /^\/pki\/ca\.crt did not sign this server's certificate\. Edit 'lab' .* choose the CA certificate/,
+    sentence:
+      /^The server certificate of 'lab' .* 'etcdscope test CA', which is not in \/pki\/ca\.crt\..* choose the CA/,
   },
   {
     title: 'an expired server certificate',
@@ -45,7 +46,7 @@ const mistakes: readonly Mistake[] = [
     title: 'a client certificate of a different CA',
     server: { tls: 'mutual' },
     tls: ({ ca, otherClient }) => ({ ca, ...otherClient }),
-    sentence: /^'lab' .* rejected the client certificate\. Either the CA of the cluster did not sign it/,
+    sentence: /^'lab' .* rejected the client certificate\. It is signed by 'etcdscope other CA'/,
   },
   {
     title: 'an expired client certificate',

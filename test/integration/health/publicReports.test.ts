@@ -453,7 +453,7 @@ describe('a situation from a public report', function () {
       const sentenceFor = async (pair: typeof serverOnly) =>
         problemText(await failureOf(open({ tls: { ca, ...pair } })), wording).sentence;
       assert.match(await sentenceFor(serverOnly), /extended key usage does not include client authentication/);
-      assert.match(await sentenceFor(otherClient), /Either the CA of the cluster did not sign it/);
+      assert.match(await sentenceFor(otherClient), /signed by 'etcdscope other CA', which the member does not trust/);
     }));
 
   it('apache/apisix-docker#387: a member advertises 0.0.0.0 to its clients', () =>

@@ -202,6 +202,7 @@ function isFullOfCurrentData(facts: HealthFacts): boolean {
 
 const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
   'tls.wrongHost',
+  'tls.invalidCertificate',
   'tls.expired',
   'tls.notYetValid',
 ]);

@@ -1,4 +1,5 @@
 import { X509Certificate } from 'node:crypto';
+import { hasValidSignature } from '../../etcd/tls/verifyServer';
 import type { Evidence } from '../evidence';
 
 export interface FoundCertificate {
@@ -67,6 +68,6 @@ export function certificateOf(
 /** Returns true if an authority has signed a certificate, or an intermediate one that comes with it. */
 export function isSignedBy(chain: readonly X509Certificate[], authority: X509Certificate): boolean {
   return chain.some(
-    each => each.raw.equals(authority.raw) || (each.checkIssued(authority) && each.verify(authority.publicKey)),
+    each => each.raw.equals(authority.raw) || (each.issuer === authority.subject && hasValidSignature(each, authority)),
   );
 }

@@ -1,32 +1,19 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import { onAbort } from '../../base/onAbort';
+import { type CertificateDetails, describeCertificate } from '../tls/certificateDetails';
+import { checkServer, connectUnverified, readSentCertificates } from '../tls/connectTls';
 import type { TlsMaterial } from '../tlsMaterial';
-import { addressOf, identityCheckOf, nameToAskFor, type Target } from '../transport';
-
-/** The details of a certificate. Those of a server are untrusted text unless the connection was authorized. */
-export interface CertificateDetails {
-  /** The common name, or the whole subject if there is none. */
-  readonly subject: string;
-  readonly issuer: string;
-  /** In milliseconds since 1970. */
-  readonly validFrom: number;
-  readonly validTo: number;
-  /** For example `DNS:localhost` and `IP Address:127.0.0.1`. */
-  readonly names: readonly string[];
-}
-
-const maxNames = 100;
-const maxCharacters = 200;
+import type { Target } from '../transport';
 
 /**
  * Returns the certificate that a member presents in a TLS handshake for HTTP/2, which gRPC uses. A port that serves only
  * gRPC (`--listen-client-http-urls` is set) refuses a handshake for HTTP/1. An expired certificate is returned too: its date is
  * the reason why the other requests fail.
  *
- * @throws {EtcdscopeError} `connection.…`, `tls.other` with fact `reason`, `cancelled` after the signal fires.
+ * @throws {EtcdscopeError} `connection.…`, `tls.…`, `cancelled` after the signal fires.
  */
 export async function readCertificate(
   endpoint: Target,
@@ -34,10 +21,10 @@ export async function readCertificate(
   signal: AbortSignal,
 ): Promise<CertificateDetails | undefined> {
   const { certificate, distrust } = await shakeHands(endpoint, tls, signal);
-  if (distrust !== undefined && distrust !== 'CERT_HAS_EXPIRED') {
-    throw new EtcdscopeError('tls.other', { endpoint: endpoint.url, reason: distrust });
+  if (distrust !== undefined && distrust.code !== 'tls.expired') {
+    throw distrust;
   }
-  return certificate && detailsOf(certificate);
+  return certificate && describeCertificate(certificate);
 }
 
 /** The certificate at a peer URL. It is not verified, because peers often have a separate authority. */
@@ -58,37 +45,27 @@ export async function readPeerCertificate(endpoint: Target, signal: AbortSignal)
   // With --peer-auto-tls, each member signs its own certificate, and peers verify nothing.
   return certificate.subject === certificate.issuer
     ? undefined
-    : { ...detailsOf(certificate), hasHost: name !== undefined };
+    : { ...describeCertificate(certificate), hasHost: name !== undefined };
 }
 
 async function shakeHands(
   endpoint: Target,
-  { ca, certificate: cert, key, serverName }: Partial<TlsMaterial>,
+  tls: TlsMaterial,
   signal: AbortSignal,
-): Promise<{ readonly certificate: X509Certificate | undefined; readonly distrust: string | undefined }> {
+): Promise<{ readonly certificate: X509Certificate | undefined; readonly distrust: EtcdscopeError | undefined }> {
   throwIfAborted(signal);
   return new Promise((resolve, reject) => {
     const { url } = endpoint;
-    const socket = connect({
-      ...addressOf(endpoint),
-      ...identityCheckOf(endpoint, serverName),
-      ca,
-      cert,
-      key,
-      ALPNProtocols: ['h2'],
-      ...nameToAskFor(endpoint, serverName),
-      // The caller checks it, and gets the certificate in any case. Nothing is sent over this connection.
-      rejectUnauthorized: false,
-    });
+    const connection = { target: endpoint, tls, protocol: 'h2' } as const;
+    // The caller gets the certificate in any case. Nothing is sent over this connection.
+    const socket = connectUnverified(connection);
     const forget = onAbort(signal, () => socket.destroy(new EtcdscopeError('cancelled', { endpoint: url })));
     socket.once('secureConnect', () => {
-      // Declared as an Error, but Node sets it to the error code if there is one.
-      const distrust = socket.authorized ? undefined : String(socket.authorizationError);
-      resolve({ certificate: socket.getPeerX509Certificate(), distrust });
+      resolve({ certificate: readSentCertificates(socket)[0], distrust: checkServer(socket, connection) });
       socket.destroy();
     });
     socket.once('error', (error: NodeJS.ErrnoException) => {
-      reject(isEtcdscopeError(error) ? error : httpProblem(endpoint, error));
+      reject(httpProblem(endpoint, error));
     });
     socket.once('close', () => {
       forget();
@@ -99,37 +76,20 @@ async function shakeHands(
 
 /** Returns undefined if the server presented no certificate. */
 export function serverCertificate(socket: TLSSocket): CertificateDetails | undefined {
-  const certificate = socket.getPeerX509Certificate();
-  return certificate && detailsOf(certificate);
+  const [certificate] = readSentCertificates(socket);
+  return certificate && describeCertificate(certificate);
 }
 
 /** Returns the client certificate of a PEM file: the first one, before the intermediate ones. The file must have been checked. */
 export function clientCertificate(pem: Buffer): CertificateDetails {
-  return detailsOf(new X509Certificate(pem));
+  return describeCertificate(new X509Certificate(pem));
 }
 
-function detailsOf(certificate: X509Certificate): CertificateDetails {
-  return {
-    subject: commonName(certificate.subject),
-    issuer: commonName(certificate.issuer),
-    validFrom: Date.parse(certificate.validFrom),
-    validTo: Date.parse(certificate.validTo),
-    names: (certificate.subjectAltName ?? '')
-      .split(', ')
-      .filter(Boolean)
-      .slice(0, maxNames)
-      .map(name => name.slice(0, maxCharacters)),
-  };
-}
-
-/** Node formats a name as lines such as `CN=…`. */
-function commonName(name: string | undefined): string {
-  const text = name ?? '';
-  return (/^CN=(.*)$/m.exec(text)?.[1] ?? text.replaceAll('\n', ', ')).slice(0, maxCharacters);
-}
-
-/** Translates Node's code of a failed connection to `connection.…`, or `tls.other` with fact `reason`. */
+/** Translates Node's code of a failed connection to `connection.…`, or `tls.other` with fact `reason`. Our own errors pass. */
 export function httpProblem(endpoint: Target, cause: NodeJS.ErrnoException): EtcdscopeError {
+  if (isEtcdscopeError(cause)) {
+    return cause;
+  }
   const facts = { endpoint: endpoint.url, reason: cause.code?.slice(0, 100) };
   switch (cause.code) {
     case 'ECONNREFUSED':
@@ -145,7 +105,7 @@ export function httpProblem(endpoint: Target, cause: NodeJS.ErrnoException): Etc
   if (/^HPE_/.test(cause.code ?? '')) {
     return new EtcdscopeError('connection.notEtcd', { ...facts, answer: 'unknown' }, { cause });
   }
-  return /^(ERR_(TLS|SSL|OSSL)|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED)/.test(cause.code ?? '')
+  return /^ERR_(TLS|SSL|OSSL)/.test(cause.code ?? '')
     ? new EtcdscopeError('tls.other', facts, { cause })
     : new EtcdscopeError('connection.unreachable', facts, { cause });
 }

@@ -5,9 +5,11 @@ import { type Duplex, pipeline } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { EtcdscopeError } from '../../base/errors';
+import type { CertificateDetails } from '../tls/certificateDetails';
+import { connectVerified } from '../tls/connectTls';
 import type { TlsMaterial } from '../tlsMaterial';
-import { identityCheckOf, nameToAskFor, requestAddressOf, type Target } from '../transport';
-import { type CertificateDetails, httpProblem, serverCertificate } from './handshake';
+import { requestAddressOf, type Target } from '../transport';
+import { httpProblem, serverCertificate } from './handshake';
 
 /** The HTTP response of a member, with its timing and the server certificate. */
 export interface HttpAnswer {
@@ -41,13 +43,24 @@ const maxKeptSockets = 2;
 /** In milliseconds. A connection keeps the certificate of its handshake, even after the member has renewed it. */
 const maxSecureAge = 60_000;
 
+interface SecureRequestOptions extends RequestOptions {
+  readonly agent: SecureAgent;
+  readonly connect: () => TLSSocket;
+}
+
+/** Lets each request say how its connection is opened, so that HTTP has the same TLS as gRPC. */
+export class SecureAgent extends HttpsAgent {
+  override createConnection({ connect }: SecureRequestOptions): TLSSocket {
+    return connect();
+  }
+}
+
 /** Keeps connections for a limited time, so that each has a recent certificate. */
-class RenewingAgent extends HttpsAgent {
+class RenewingAgent extends SecureAgent {
   private readonly firstKeptAt = new WeakMap<Duplex, number>();
 
   constructor(private readonly maxAge: number) {
-    // A resumed session would not present its certificate again.
-    super({ keepAlive: true, maxSockets, maxFreeSockets: maxKeptSockets, maxCachedSessions: 0 });
+    super({ keepAlive: true, maxSockets, maxFreeSockets: maxKeptSockets });
   }
 
   /** Called by Node after each response. Node closes the connection if this returns false. */
@@ -63,9 +76,7 @@ class RenewingAgent extends HttpsAgent {
 /** Sends GET requests and keeps the connections for later requests. {@link close} ends them. */
 export class HttpReader {
   private readonly plain = new HttpAgent({ keepAlive: true, maxSockets, maxFreeSockets: maxKeptSockets });
-  private readonly secure: HttpsAgent;
-  /** Node discards the certificate of a connection after the first response. */
-  private readonly certificates = new WeakMap<TLSSocket, CertificateDetails>();
+  private readonly secure: SecureAgent;
 
   /** @param maxAge The time to keep a TLS connection, in milliseconds. */
   constructor(
@@ -78,7 +89,7 @@ export class HttpReader {
   /**
    * Sends a GET request.
    * @param path Begins with a slash.
-   * @throws {EtcdscopeError} `connection.…`, `tls.other` with fact `reason`, `message.tooLarge` with fact `limit`, `cancelled`.
+   * @throws {EtcdscopeError} `connection.…`, `tls.…`, `message.tooLarge` with fact `limit`, `cancelled`.
    */
   async get(endpoint: Target, path: string, options: HttpGetOptions): Promise<HttpAnswer> {
     for (let attempts = 1; ; attempts++) {
@@ -115,7 +126,7 @@ export class HttpReader {
       call.once('response', (response: IncomingMessage) => {
         const answeredAt = Date.now();
         const { socket } = response;
-        const certificate = socket instanceof TLSSocket ? this.certificateOf(socket) : undefined;
+        const certificate = socket instanceof TLSSocket ? serverCertificate(socket) : undefined;
         const date = Date.parse(response.headers.date ?? '');
         const chunks: Buffer[] = [];
         let size = 0;
@@ -148,28 +159,17 @@ export class HttpReader {
     });
   }
 
-  private certificateOf(socket: TLSSocket): CertificateDetails | undefined {
-    const certificate = this.certificates.get(socket) ?? serverCertificate(socket);
-    if (certificate) {
-      this.certificates.set(socket, certificate);
-    }
-    return certificate;
-  }
-
   private open(endpoint: Target, path: string, { signal, isFresh, method }: HttpGetOptions): ClientRequest {
     const target = { ...requestAddressOf(endpoint), path, method, signal, headers: { 'accept-encoding': 'gzip' } };
     if (!endpoint.isSecure) {
       return directRequest({ ...target, agent: isFresh ? new HttpAgent() : this.plain });
     }
-    const { ca, certificate, key, serverName } = this.tls;
     return directRequest({
       ...target,
-      agent: isFresh ? new HttpsAgent() : this.secure,
-      ca,
-      cert: certificate,
-      key,
-      ...nameToAskFor(endpoint, serverName),
-      ...identityCheckOf(endpoint, serverName),
+      agent: isFresh ? new SecureAgent() : this.secure,
+      // Node keeps connections by this name and the address, so that none serves a host for which it was not verified.
+      servername: endpoint.url,
+      connect: () => connectVerified({ target: endpoint, tls: this.tls }),
     });
   }
 }
@@ -178,7 +178,9 @@ export class HttpReader {
  * Starts a request on the route that gRPC takes. VS Code replaces `http.request` and `https.request` with functions that discard the agent
  * and use its proxy (microsoft/vscode-proxy-agent, createHttpPatch). The status of that proxy would pass for the answer of a member.
  */
-export function directRequest(options: RequestOptions & { readonly agent: HttpAgent }): ClientRequest {
+export function directRequest(
+  options: (RequestOptions & { readonly agent: HttpAgent }) | SecureRequestOptions,
+): ClientRequest {
   return new ClientRequest({ ...options, protocol: options.agent instanceof HttpsAgent ? 'https:' : 'http:' });
 }
 

@@ -11,16 +11,11 @@ import type { ResponseHeader } from '../header';
 import { rangeMethod, rangeOf, rangeResult, readTransactionMethod } from '../keyValueMessages';
 import { type ChannelOptions, MemberChannel } from '../memberChannel';
 import { reach } from '../reach';
+import type { CertificateDetails } from '../tls/certificateDetails';
 import type { Target } from '../transport';
 import type { Method } from '../wire';
 import { advertisedAddress, type UnusableAddress, usualMetricsAddresses } from './advertisedAddress';
-import {
-  type CertificateDetails,
-  clientCertificate,
-  type PeerCertificate,
-  readCertificate,
-  readPeerCertificate,
-} from './handshake';
+import { clientCertificate, type PeerCertificate, readCertificate, readPeerCertificate } from './handshake';
 import { type HttpAnswer, HttpReader } from './httpGet';
 import { Intermediaries, type Intermediary } from './intermediaries';
 import {

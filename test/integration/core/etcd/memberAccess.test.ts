@@ -49,7 +49,7 @@ describe('access to each member by itself @newEtcd', function () {
       const other = endpoint.replace('127.0.0.1', '127.0.0.2');
       // Nobody signed a certificate for this address of the same machine.
       const refusal = await memberAccess.httpGet(other, '/version', soon).catch(error => error);
-      assert.ok(['tls.other', 'connection.refused'].includes(refusal.code), String(refusal));
+      assert.ok(['tls.wrongHost', 'connection.refused'].includes(refusal.code), String(refusal));
       assert.equal(await memberAccess.acceptsNoCertificate(endpoint, soon), false);
     }));
 

@@ -43,21 +43,21 @@ function certificatesOf(etcd: RunningEtcd): TestCertificates {
 }
 
 withServer('TLS to an address', { tls: 'server' }, running => {
-  /** Runs a test against a proxy in front of etcd, whose certificate for a client that sends a name can be a different one. */
+  /** Runs a test against a proxy in front of etcd, whose certificate after the first connection can be a different one. */
   const throughProxy = async (
-    named: 'server' | 'wrongHostServer',
+    later: 'server' | 'wrongHostServer',
     test: (options: EtcdOptions, names: unknown[]) => Promise<void>,
   ) => {
     const certificates = certificatesOf(running());
     const { ca } = certificates;
-    const pair = (name: typeof named) => ({ cert: certificates[name].certificate, key: certificates[name].key });
+    const pair = (name: typeof later) => ({ cert: certificates[name].certificate, key: certificates[name].key });
     const [names, ALPNProtocols] = [[] as unknown[], ['h2']];
     const proxy = createServer({ ...pair('server'), ALPNProtocols }, socket => {
       names.push(socket.servername);
       const port = Number(new URL(running().endpoints[0] ?? '').port);
       pipeline(socket, connect({ host: '127.0.0.1', port, ca, ALPNProtocols }), socket, () => undefined);
     });
-    proxy.addContext('*.invalid', pair(named));
+    proxy.once('connection', () => proxy.setSecureContext(pair(later)));
     await once(proxy.listen(0, '127.0.0.1'), 'listening');
     const endpoints = [`https://127.0.0.1:${(proxy.address() as AddressInfo).port}`];
     await test({ endpoints, tls: { ca } }, names).finally(() => proxy.close());
@@ -66,7 +66,7 @@ withServer('TLS to an address', { tls: 'server' }, running => {
   it('does not send the address as the name, which Node.js 25 refuses', () =>
     throughProxy('server', async (options, names) => {
       await writesAndReads(options);
-      assert.deepEqual(new Set(names), new Set([false, 'etcd.invalid']));
+      assert.deepEqual(new Set(names), new Set([false]));
     }));
 
   it('compares the certificate of every connection with the address', () =>

@@ -46,6 +46,28 @@ describe('reading over HTTP from a member', () => {
     assert.equal(connections, 1);
   });
 
+  it('sends no request to a server that it does not trust, also not over a connection kept for a different host', async () => {
+    let requests = 0;
+    server.on('request', () => requests++);
+    const { port } = server.address() as AddressInfo;
+    const reader = new HttpReader({ ca: Buffer.from(certificates.ca) });
+    const get = (host: string) => {
+      const target = {
+        url: `https://${host}:2379`,
+        isSecure: true,
+        host,
+        port: 2379,
+        address: { host: '127.0.0.1', port },
+      };
+      return reader.get(target, '/', { maxBytes: 100, signal: never });
+    };
+    await get('127.0.0.1');
+    await assert.rejects(get('192.0.2.1'), { code: 'tls.wrongHost' });
+    await get('127.0.0.1');
+    reader.close();
+    assert.equal(requests, 2);
+  });
+
   it('learns the certificate of a port that speaks HTTP/2 alone, and why there is none', async () => {
     const { certificate: cert, key } = certificates.server;
     // As a server of gRPC alone does with what begins otherwise.
@@ -61,7 +83,7 @@ describe('reading over HTTP from a member', () => {
     reader.close();
     assert.equal((await readCertificate(endpoint, tls, never))?.subject, 'server');
     await assert.rejects(readCertificate(endpoint, { ca: Buffer.from(certificates.otherCa) }, never), {
-      code: 'tls.other',
+      code: 'tls.unknownAuthority',
     });
     await assert.rejects(readCertificate(endpoint, tls, AbortSignal.abort()), { code: 'cancelled' });
     alone.close();
