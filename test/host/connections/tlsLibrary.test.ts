@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openEtcd } from '../../../src/core/etcd';
+import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { desktopCases } from '../../support/etcd/desktopCertificates';
+import { connectSoon, setConnections } from '../testConnections';
+
+describe('the TLS library of the extension host @packaged', () => {
+  let etcd: RunningEtcd;
+  let folder: string;
+  before(async () => {
+    etcd = await startEtcd({ tls: 'server' });
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-tls-'));
+  });
+  after(async () => {
+    await setConnections(undefined);
+    await etcd.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  for (const [number, { title, issue, lacksDigitalSignature }] of desktopCases.entries()) {
+    const isRefused = lacksDigitalSignature && process.versions.electron !== undefined;
+    it(`${isRefused ? 'refuses' : 'accepts'} ${title}`, async () => {
+      const { server, ca } = issue();
+      await etcd.useServerCertificate(server);
+      if (isRefused) {
+        const opening = openEtcd({ endpoints: etcd.endpoints, tls: { ca } });
+        await rejectsWith(opening, 'tls.invalidCertificate', { reason: 'noDigitalSignature' });
+        return;
+      }
+      const id = `tls-library-${number}`;
+      const caFile = join(folder, `${id}.crt`);
+      await writeFile(caFile, ca);
+      await setConnections([{ id, name: id, endpoints: etcd.endpoints, tls: { caFile } }]);
+      assert.equal(await connectSoon(id), true);
+    });
+  }
+});
