@@ -42,6 +42,33 @@ const compressedSqlite = {
   },
 };
 
+/**
+ * Returns a module that exports each value of VS Code's API. The bundle keeps only those that are used, unless a file uses
+ * `vscode` as a whole, as in `const { window } = vscode`.
+ */
+function vscodeExports() {
+  const declarations = readFileSync(join(root, 'node_modules/@types/vscode/index.d.ts'), 'utf8');
+  const values = declarations.matchAll(/^\texport (?:namespace|class|enum|const) (\w+)/gm);
+  return [
+    "import { createRequire } from 'node:module';",
+    "const api = createRequire(import.meta.url)('vscode');",
+    'const read = name => api[name];',
+    ...Array.from(values, ([, name]) => `export const ${name} = /* @__PURE__ */ read('${name}');`),
+  ].join('\n');
+}
+
+/**
+ * Gets `vscode` with `require`, which every editor answers. Some forks of VS Code cannot resolve it in an `import`.
+ * @type {import('esbuild').Plugin}
+ */
+const requiredVscode = {
+  name: 'required-vscode',
+  setup(build) {
+    build.onResolve({ filter: /^vscode$/ }, ({ path }) => ({ path, namespace: 'required' }));
+    build.onLoad({ filter: /.*/, namespace: 'required' }, () => ({ contents: vscodeExports() }));
+  },
+};
+
 /** @type {import('esbuild').BuildOptions} */
 const bundle = {
   ...forNode,
@@ -74,10 +101,13 @@ const extension = {
   outdir: 'dist',
   outExtension: { '.js': '.mjs' },
   chunkNames: '[name]-[hash]',
-  external: ['vscode'],
+  plugins: [compressedSqlite, requiredVscode],
   metafile: production,
   banner: { js: commonJsNames },
 };
+
+/** What the editor loads. It imports `extension.mjs`. @type {import('esbuild').BuildOptions} */
+const main = { ...forNode, entryPoints: ['src/main.cjs'], outfile: 'dist/main.cjs', minify: production };
 
 /** Only `node:` may stay outside: a stray import of `vscode` fails the build here. @type {import('esbuild').BuildOptions} */
 const core = {
@@ -238,7 +268,7 @@ writeCompressed('test/fixtures/incidents/bad-rollout.tar.gz', 'sample-incident.t
 cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
 
 const bundled = new Set();
-for (const options of [extension, core, snapshotThread, panels, ...(flags.has('--tests') ? tests() : [])]) {
+for (const options of [main, extension, core, snapshotThread, panels, ...(flags.has('--tests') ? tests() : [])]) {
   const build = await context(options);
   if (flags.has('--watch')) {
     await build.watch();

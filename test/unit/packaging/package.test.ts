@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { commands } from '../../../src/manifest/commands';
 import { fileOfPart, inputsLoadedWith, loadedWith, readOutputs } from '../../support/builtFiles';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
@@ -20,6 +21,7 @@ const required = [
   'changelog.md',
   'LICENSE.txt',
   'NOTICE',
+  'dist/main.cjs',
   'dist/extension.mjs',
   'dist/etcdscope.mjs',
   'dist/folderGuard.mjs',
@@ -64,6 +66,13 @@ describe('the package that users install', () => {
 
   const textOf = (name: string) => files.find(file => file.name === name)?.text() ?? '';
 
+  function unpackCode(folder: string): void {
+    for (const file of files.filter(({ name }) => /^(dist\/[^/]+|proto\/.+|package\.json|NOTICE)$/.test(name))) {
+      mkdirSync(dirname(join(folder, file.name)), { recursive: true });
+      writeFileSync(join(folder, file.name), file.text());
+    }
+  }
+
   it('holds all that the extension needs', () => {
     const names = new Set(files.map(file => file.name));
     assert.deepEqual(
@@ -102,10 +111,7 @@ describe('the package that users install', () => {
     const folder = mkdtempSync(join(tmpdir(), 'etcdscope-package-'));
     try {
       const unpacked = join(folder, 'extension');
-      for (const file of files.filter(({ name }) => /^(dist\/[^/]+|proto\/.+|package\.json|NOTICE)$/.test(name))) {
-        mkdirSync(dirname(join(unpacked, file.name)), { recursive: true });
-        writeFileSync(join(unpacked, file.name), file.text());
-      }
+      unpackCode(unpacked);
       for (const name of [
         'scripts/packageCommandLine.mjs',
         'dist/extension.meta.json',
@@ -127,12 +133,29 @@ describe('the package that users install', () => {
     }
   });
 
+  it('activates in an editor that can neither import it nor resolve an import of vscode', () => {
+    assert.match(JSON.parse(textOf('package.json')).main, /\.cjs$/);
+    const importers = files.filter(file => file.name.endsWith('.mjs') && /(from|import\(?)"vscode"/.test(file.text()));
+    assert.deepEqual(
+      importers.map(({ name }) => name),
+      [],
+    );
+    const folder = mkdtempSync(join(tmpdir(), 'etcdscope-package-'));
+    try {
+      unpackCode(folder);
+      const output = execFileSync(process.execPath, [join(__dirname, 'activateInFork.js'), folder]);
+      assert.ok(JSON.parse(output.toString()).includes(commands.openSnapshot));
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
   it('is smaller than 8 MiB, with the samples and the translations', () => {
     assert.ok(statSync(packageFile).size < 8 * megabyte, `${statSync(packageFile).size} bytes`);
   });
 
   it('loads less than 100 KB when it activates', () => {
-    const loaded = loadedWith(readOutputs(), 'dist/extension.mjs');
+    const loaded = ['dist/main.cjs', ...loadedWith(readOutputs(), 'dist/extension.mjs')];
     const sizes = loaded.map(name => files.find(file => file.name === name)?.size ?? Number.NaN);
     const size = sizes.reduce((sum, next) => sum + next);
     assert.ok(size < 100 * kilobyte, `${size} bytes in ${loaded.join(', ')}`);

@@ -48,15 +48,14 @@ export class BlameMarks extends DisposableOwner {
     private readonly log: Log,
   ) {
     super();
-    const { window, workspace } = vscode;
     this.disposables.addAll(
-      window.onDidChangeVisibleTextEditors(() => this.redraw()),
-      window.onDidChangeTextEditorSelection(({ textEditor }) => {
+      vscode.window.onDidChangeVisibleTextEditors(() => this.redraw()),
+      vscode.window.onDidChangeTextEditorSelection(({ textEditor }) => {
         if (!this.typing && textEditor.document.uri.scheme === keyScheme) {
           this.draw(textEditor, 'ends');
         }
       }),
-      workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
+      vscode.workspace.onDidChangeTextDocument(({ document, contentChanges }) => {
         if (document.uri.scheme === keyScheme && contentChanges.length > 0) {
           this.pause(document);
         }
