@@ -2,6 +2,7 @@
 export { findProtection } from '../../sources/settings/protection';
 export { ClusterStatus } from './connections/clusterStatus';
 export { ConfigurationProblemNotice } from './connections/configurationProblemNotice';
+export { identifyMachine } from './connections/identifyMachine';
 export { cleanUp } from './earlierWindows';
 export { Journal } from './storedJournal';
 export { watchFile } from './watchFile';

@@ -49,16 +49,30 @@ describe('the secrets of connections', () => {
     const elsewhere = { ...owner, id: 'elsewhere' };
     await secrets.store(owner, 'password', 'stored');
     await secrets.store(moved, 'password', 'stored, too');
-    await new ConnectionSecrets(storage, memory, 'there').store(elsewhere, 'password', 'of another machine');
+    const there = new ConnectionSecrets(storage, memory, 'there');
+    await there.store(elsewhere, 'password', 'of another machine');
 
     // The next window.
     const later = new ConnectionSecrets(storage, memory, 'here');
     await later.removeUnused([moved]);
     assert.equal(await later.get(owner, 'password'), undefined);
     assert.equal(await later.get(moved, 'password'), 'stored, too');
-    assert.equal(await later.get(elsewhere, 'password'), 'of another machine');
+    assert.equal(await there.get(elsewhere, 'password'), 'of another machine');
     await later.removeUnused([]);
     assert.equal(storage.keys().length, 1);
+  });
+
+  it('are neither given to nor removed by the same connection on a different machine', async () => {
+    const storage = memoryStorage();
+    const memory = memoryStorage();
+    const here = new ConnectionSecrets(storage, memory, 'here');
+    const there = new ConnectionSecrets(storage, memory, Promise.resolve('there'));
+    await here.store(owner, 'password', 'of here');
+    assert.equal(await there.get(owner, 'password'), undefined);
+    await there.store(owner, 'password', 'of there');
+    await there.removeUnused([]);
+    await there.remove(owner);
+    assert.equal(await here.get(owner, 'password'), 'of here');
   });
 
   it('are never taken from what early builds stored under the id alone, and that is removed', async () => {

@@ -19,24 +19,21 @@ export type SecretOwner = Pick<ConnectionConfiguration, 'id' | 'endpoints' | 'ss
  */
 export class ConnectionSecrets {
   private readonly untilClosed = new Map<string, string>();
-  private readonly memoryKey: string;
 
   /**
    * @param memory stores the names of the secrets, because VS Code does not list them.
-   * @param machine the machine that the connections belong to. Windows on several machines share one secret storage and
-   *   one memory.
+   * @param machine identifies the machine that the connections belong to. Windows on several machines share one secret
+   *   storage and one memory, and `127.0.0.1:2379` is a different cluster on each.
    */
   constructor(
     private readonly storage: Pick<vscode.SecretStorage, 'get' | 'store' | 'delete'>,
     private readonly memory: Pick<vscode.Memento, 'get' | 'update'>,
-    machine: string,
-  ) {
-    this.memoryKey = `storedSecrets ${machine}`;
-  }
+    private readonly machine: string | Promise<string>,
+  ) {}
 
   async get(owner: SecretOwner, kind: Kind): Promise<string | undefined> {
     const name = secretName(owner, kind);
-    const secret = this.untilClosed.get(name) ?? (await this.storage.get(name));
+    const secret = this.untilClosed.get(name) ?? (await this.storage.get(await this.storageKey(name)));
     if (secret === undefined) {
       // Early builds stored secrets under the id alone, which does not identify the address that they belong to.
       await this.storage.delete(`etcdscope.connection.${owner.id}.${kind}`);
@@ -51,8 +48,8 @@ export class ConnectionSecrets {
   async store(owner: SecretOwner, kind: Kind, secret: string): Promise<void> {
     const name = secretName(owner, kind);
     this.untilClosed.set(name, secret);
-    await this.memory.update(this.memoryKey, [...new Set([...this.storedNames(), name])]);
-    await this.storage.store(name, secret);
+    await this.updateNames(stored => [...new Set([...stored, name])]);
+    await this.storage.store(await this.storageKey(name), secret);
     this.untilClosed.delete(name);
   }
 
@@ -64,7 +61,7 @@ export class ConnectionSecrets {
   /** Removes the secrets of connections that were removed, or that now have different endpoints or a different user. */
   async removeUnused(owners: readonly SecretOwner[]): Promise<void> {
     const used = new Set(owners.flatMap(owner => kinds.map(kind => secretName(owner, kind))));
-    const unused = this.storedNames().filter(name => !used.has(name));
+    const unused = this.storedNames(await this.machine).filter(name => !used.has(name));
     if (unused.length > 0) {
       await this.removeNames(unused);
     }
@@ -73,15 +70,28 @@ export class ConnectionSecrets {
   private async removeNames(names: readonly string[]): Promise<void> {
     for (const name of names) {
       this.untilClosed.delete(name);
-      await this.storage.delete(name);
+      await this.storage.delete(await this.storageKey(name));
     }
-    const left = this.storedNames().filter(name => !names.includes(name));
-    await this.memory.update(this.memoryKey, left.length > 0 ? left : undefined);
+    await this.updateNames(stored => stored.filter(name => !names.includes(name)));
   }
 
-  private storedNames(): readonly string[] {
-    return this.memory.get<readonly string[]>(this.memoryKey) ?? [];
+  private async storageKey(name: string): Promise<string> {
+    return `${name} ${await this.machine}`;
   }
+
+  private storedNames(machine: string): readonly string[] {
+    return this.memory.get<readonly string[]>(memoryKey(machine)) ?? [];
+  }
+
+  private async updateNames(change: (stored: readonly string[]) => readonly string[]): Promise<void> {
+    const machine = await this.machine;
+    const names = change(this.storedNames(machine));
+    await this.memory.update(memoryKey(machine), names.length > 0 ? names : undefined);
+  }
+}
+
+function memoryKey(machine: string): string {
+  return `storedSecrets ${machine}`;
 }
 
 /** Returns the name under which a secret is stored. The order of endpoints does not matter, and neither do duplicates. */

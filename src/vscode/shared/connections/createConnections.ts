@@ -1,4 +1,3 @@
-import { hostname } from 'node:os';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { contextKeys } from '../../../manifest/ids';
@@ -29,7 +28,7 @@ export interface ConnectionServices extends Disposable {
 export function createConnections(log: Log, context: vscode.ExtensionContext): ConnectionServices {
   const disposables = new DisposableStore();
   const connectionSettings = disposables.add(new ConnectionSettings());
-  const machine = `${vscode.env.remoteName ?? 'local'} ${hostname()}`;
+  const machine = import('../afterActivation').then(part => part.identifyMachine(context));
   const connectionSecrets = new ConnectionSecrets(context.secrets, context.globalState, machine);
   const openSnapshots = disposables.add(new OpenSnapshots(context.workspaceState));
   const openConnection = opening(log, connectionSecrets, context);

@@ -1,0 +1,24 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import * as vscode from 'vscode';
+import { readContent, writeContent } from '../../../core/base/workNotes';
+
+/**
+ * Returns an id of the machine whose settings have the connections of this window. A host name cannot be that id: it can change,
+ * and all distributions of WSL have the same one. If the machine is unknown, the id is new, so that nothing of a different machine is
+ * used or deleted. Never rejects.
+ */
+export async function identifyMachine({ extension, globalStorageUri }: vscode.ExtensionContext): Promise<string> {
+  if (vscode.env.remoteName === undefined) {
+    return 'local';
+  }
+  // The setting `remote.extensionKind` can make the extension run locally, with the settings of any remote machine.
+  if (extension.extensionKind === vscode.ExtensionKind.UI) {
+    return randomUUID();
+  }
+  const path = join(globalStorageUri.fsPath, 'machine.json');
+  // Only the first window can create the file.
+  await writeContent(path, randomUUID()).catch(() => undefined);
+  const id = await readContent(path);
+  return typeof id === 'string' ? id : randomUUID();
+}
