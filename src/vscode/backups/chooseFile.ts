@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type SnapshotEntry, snapshotEntries } from '../shared/connections/snapshot/snapshotList';
 import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 
 interface FileItem extends vscode.QuickPickItem {
   /** Undefined for the item that opens the file dialog. */
@@ -20,13 +21,14 @@ export async function chooseFile(memory: vscode.Memento): Promise<vscode.Uri | u
 }
 
 async function askForFile(): Promise<vscode.Uri | undefined> {
-  const files = await vscode.window.showOpenDialog({
+  const [file] = await showFileDialog({
+    kind: 'open',
     title: l10n.t('Open Snapshot File'),
     openLabel: l10n.t('Open Snapshot'),
     // The snapshots of k3s and RKE2 have no ending.
     filters: { [l10n.t('All Files')]: ['*'], [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip', 'snap', 'zst'] },
   });
-  return files?.[0];
+  return file;
 }
 
 function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {

@@ -12,6 +12,7 @@ import { prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { withSurvivingFiles } from '../../sources/files/openSurvivingFiles';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { withWindowHost } from '../shared/runInWindow';
 import { choosePath } from './saveSnapshotCommand';
@@ -162,13 +163,14 @@ async function askSources(
   }
   // Windows and Linux cannot offer files and folders in one dialog.
   const { isFolder = false } = chosen;
-  const uris = await vscode.window.showOpenDialog({
+  const uris = await showFileDialog({
+    kind: 'open',
     title,
     canSelectMany: true,
     canSelectFiles: !isFolder,
     canSelectFolders: isFolder,
   });
-  return uris?.map(({ fsPath }) => fsPath);
+  return uris.length > 0 ? uris.map(({ fsPath }) => fsPath) : undefined;
 }
 
 function askMoment(value: string | undefined): Thenable<string | undefined> {

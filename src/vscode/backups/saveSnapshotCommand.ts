@@ -19,7 +19,7 @@ import {
   showWarningMessage,
   withCancellableProgress,
 } from '../shared/dialogs/dialogs';
-import { askForFile, showNotOnThisMachine } from '../shared/dialogs/saveText';
+import { askForFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
@@ -109,10 +109,6 @@ export async function choosePath(title: string, name: string, canCompress = true
     // Not the workspace: a snapshot contains every Secret, and must not end up in a repository.
     folder: vscode.Uri.file(homedir()),
   });
-  if (uri && uri.scheme !== 'file') {
-    showNotOnThisMachine(uri);
-    return undefined;
-  }
   return uri?.fsPath;
 }
 

@@ -15,6 +15,7 @@ import { type FileKind, looksLikeLog, otherKind } from '../../sources/files/file
 import type { Connection } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { offerCommands, showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { checkOnThisMachine } from '../shared/dialogs/fileDialog';
 import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
 import { chooseFile, rememberSnapshot } from './chooseFile';
@@ -40,13 +41,7 @@ export async function open(services: SnapshotServices, file: unknown, files: unk
 }
 
 async function openOne(services: SnapshotServices, uri: vscode.Uri): Promise<boolean> {
-  if (uri.scheme !== 'file') {
-    void showErrorMessage(
-      l10n.t(
-        '{0} is not on the machine where the extension runs. Copy it there and open the copy.',
-        shortened(uri.toString(true)),
-      ),
-    );
+  if (!checkOnThisMachine([uri])) {
     return false;
   }
   return openAs(services, { path: uri.fsPath, isLog: await looksLikeLog(uri.fsPath) }, true);

@@ -4,6 +4,7 @@ import * as vscode from 'vscode';
 import { canAccess } from '../../core/base/regularFile';
 import { hasPrivateAuthority } from '../../sources/privateAuthority';
 import { separator } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
 import { askChoice, askText, type Choice, iconChoice } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './stepSequence';
@@ -175,16 +176,13 @@ async function chooseFile(field: FileField, tls: TlsDraft): Promise<string | und
     keyFile: l10n.t('Choose the Key of the Client Certificate'),
   };
   const nearby = tls[field] ?? tls.certificateFile ?? tls.caFile;
-  const [file] =
-    (await vscode.window.showOpenDialog({
-      title: titles[field],
-      openLabel: l10n.t('Choose'),
-      ...(nearby !== undefined && { defaultUri: vscode.Uri.file(dirname(nearby)) }),
-      filters: {
-        [l10n.t('Certificates and keys')]: ['pem', 'crt', 'cer', 'cert', 'key'],
-        [l10n.t('All files')]: ['*'],
-      },
-    })) ?? [];
+  const [file] = await showFileDialog({
+    kind: 'open',
+    title: titles[field],
+    openLabel: l10n.t('Choose'),
+    ...(nearby !== undefined && { defaultUri: vscode.Uri.file(dirname(nearby)) }),
+    filters: { [l10n.t('Certificates and keys')]: ['pem', 'crt', 'cer', 'cert', 'key'], [l10n.t('All files')]: ['*'] },
+  });
   return file?.fsPath;
 }
 

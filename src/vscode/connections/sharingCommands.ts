@@ -1,4 +1,5 @@
 /** The commands that export, import and group connections. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord } from '../../core/base/isRecord';
@@ -8,6 +9,7 @@ import { isCluster } from '../../report/connectionConfiguration';
 import { numberText, shortened } from '../../report/messageText';
 import { connectionsFileText, maxImported, planImport } from '../../sources/settings/connectionsFile';
 import { showInformationMessage, showInputBox, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { saveText } from '../shared/dialogs/saveText';
 import { showPreview } from '../shared/dialogs/showPreview';
 import { confirmed } from '../shared/writes/clusterChanges';
@@ -32,7 +34,7 @@ export async function exportConnections(services: ConnectionFeatureServices, tar
 
 export async function importConnections({ connectionSettings }: ConnectionFeatureServices): Promise<void> {
   const title = l10n.t('Import Connections');
-  const [file] = (await vscode.window.showOpenDialog({ title, filters: { JSON: ['json'] } })) ?? [];
+  const [file] = await showFileDialog({ kind: 'open', title, filters: { JSON: ['json'] } });
   if (!file) {
     return;
   }

@@ -8,6 +8,7 @@ import { listContexts } from '../../sources/tunnels/kubectl';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
 import { programTools } from '../shared/connections/remotePrompts';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import type { Services } from '../shared/services';
 
 /** What the user has chosen to diagnose. */
@@ -90,14 +91,15 @@ export async function askDiagnostics(services: Services): Promise<ChosenDiagnost
 async function askFiles(isFolder: boolean): Promise<ChosenDiagnostics | undefined> {
   const label = l10n.t('Diagnose');
   // Windows and Linux cannot offer files and folders in one dialog.
-  const uris = await vscode.window.showOpenDialog({
+  const uris = await showFileDialog({
+    kind: 'open',
     title: label,
     openLabel: label,
     canSelectMany: true,
     canSelectFiles: !isFolder,
     canSelectFolders: isFolder,
   });
-  return uris && diagnosticsOfFiles(uris);
+  return uris.length > 0 ? diagnosticsOfFiles(uris) : undefined;
 }
 
 async function askNodes(): Promise<ChosenDiagnostics | undefined> {

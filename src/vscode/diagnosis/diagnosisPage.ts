@@ -11,6 +11,7 @@ import { gatherDiagnostics, sourcesOfConnection } from '../../sources/diagnostic
 import { isDataDirectory } from '../../sources/diagnostics/localDiagnostics';
 import { type TemporaryFolder, temporaryFolder } from '../../sources/files/temporaryFolder';
 import { programTools } from '../shared/connections/remotePrompts';
+import { checkOnThisMachine } from '../shared/dialogs/fileDialog';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { withWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
@@ -39,11 +40,11 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed, Diagnos
   };
   const collectDiagnostics = (target: unknown, selected: unknown) => {
     if (target instanceof vscode.Uri) {
-      return diagnosticsOfFiles(
+      const files =
         Array.isArray(selected) && selected.length > 0 && selected.every(each => each instanceof vscode.Uri)
           ? selected
-          : [target],
-      );
+          : [target];
+      return checkOnThisMachine(files) ? diagnosticsOfFiles(files) : undefined;
     }
     const id = isRecord(target) && typeof target.connectionId === 'string' ? target.connectionId : '';
     const { configuration } = services.connections.find(id) ?? {};

@@ -1,7 +1,6 @@
 /** Repair…: asks for the nodes, and shows the plan in a tab. */
 
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import {
   type RepairButton,
   type RepairInput,
@@ -13,6 +12,7 @@ import { shortened } from '../../report/messageText';
 import { openNodes } from '../../sources/nodes/openNodes';
 import { programTools } from '../shared/connections/remotePrompts';
 import { showInputBox } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { type ChangePlan, ChangeTabs } from '../shared/panels/changeTabs';
 import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
@@ -90,7 +90,7 @@ const questions: Readonly<Record<RepairButton['id'], (request: Request) => Promi
     return answer === undefined ? undefined : { gone: answer.split(/[\s,]+/).filter(Boolean) };
   },
   from: async () => {
-    const [file] = (await vscode.window.showOpenDialog({ title, openLabel: l10n.t('Plan a Restore…') })) ?? [];
+    const [file] = await showFileDialog({ kind: 'open', title, openLabel: l10n.t('Plan a Restore…') });
     return file && { from: file.fsPath, undo: false };
   },
   undo: async () => ({ undo: true }),

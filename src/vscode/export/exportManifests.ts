@@ -84,7 +84,13 @@ async function save(
   if (!secrets) {
     return;
   }
-  const uri = await askForFile({ title, name: nameOf(services, target), ending: 'yaml', format: 'YAML' });
+  const uri = await askForFile({
+    title,
+    name: nameOf(services, target),
+    ending: 'yaml',
+    format: 'YAML',
+    allowsOtherMachines: true,
+  });
   if (!uri) {
     return;
   }

@@ -11,7 +11,8 @@ import { notWrittenSentence } from '../../report/notWrittenSentence';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { offerCommands, showInformationMessage, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
-import { askForFile, showNotOnThisMachine } from '../shared/dialogs/saveText';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
+import { askForFile } from '../shared/dialogs/saveText';
 import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import {
@@ -61,10 +62,6 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   if (!uri) {
     return;
   }
-  if (uri.scheme !== 'file') {
-    showNotOnThisMachine(uri);
-    return;
-  }
   try {
     const shown = await shownSource(connections, connectionId);
     const toFile = { ...readerOfRows(shown.reader, rows), ranges: rows.map(rangeOfRow), path: uri.fsPath, format };
@@ -93,15 +90,17 @@ function namesOf(rows: readonly KeysRow[]): readonly string[] {
 }
 
 /** Asks for the name of a folder that does not exist yet. */
-function askForFolder(title: string, name: string): Thenable<vscode.Uri | undefined> {
+async function askForFolder(title: string, name: string): Promise<vscode.Uri | undefined> {
   const [workspace] = vscode.workspace.workspaceFolders ?? [];
-  return vscode.window.showSaveDialog({
+  const [folder] = await showFileDialog({
+    kind: 'save',
     title,
     saveLabel: l10n.t('Create Folder'),
     ...(workspace && {
       defaultUri: vscode.Uri.joinPath(workspace.uri, name.replaceAll(/[^\w.-]+/g, '-').slice(0, 80)),
     }),
   });
+  return folder;
 }
 
 function formats(): readonly FormatItem[] {

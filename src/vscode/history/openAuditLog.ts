@@ -5,6 +5,7 @@ import { openAuditLog as auditLogIn } from '../../sources/diagnostics';
 import { setAuditLogs } from '../shared/connections/auditLogs';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { checkOnThisMachine, showFileDialog } from '../shared/dialogs/fileDialog';
 import type { Services } from '../shared/services';
 
 /**
@@ -15,8 +16,11 @@ export async function openAuditLog(services: Services, given: unknown): Promise<
   const title = l10n.t('Open Audit Log');
   const file = given instanceof vscode.Uri ? given : undefined;
   const connection = await chooseConnection(services, file ? undefined : given, { title });
-  const files = connection && (file ? [file] : await vscode.window.showOpenDialog({ title, canSelectMany: true }));
-  if (!connection || !files) {
+  if (!connection) {
+    return false;
+  }
+  const files = file ? [file] : await showFileDialog({ kind: 'open', title, canSelectMany: true });
+  if (files.length === 0 || !checkOnThisMachine(files)) {
     return false;
   }
   const paths = files.map(({ fsPath }) => fsPath);

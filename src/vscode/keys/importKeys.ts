@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { exportedKeys, importTexts } from '../../capabilities/keys';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { chooseWritableConnection, connectionOfRow } from '../shared/dialogs/chooseConnection';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import type { Services } from '../shared/services';
 import { offeringRetry } from './tryAgain';
 import { writeKeys } from './writeKeys';
@@ -20,8 +20,7 @@ export async function importKeys(services: Services, row: unknown): Promise<void
   const { configuration } = connection;
   // Fails before the user chooses a file.
   await requireWriteAccess(connections, configuration.id, [prefixRange(emptyBytes)], 'any');
-  const [file] =
-    (await vscode.window.showOpenDialog({ title, filters: { 'JSON Lines': ['jsonl', 'ndjson', 'json'] } })) ?? [];
+  const [file] = await showFileDialog({ kind: 'open', title, filters: { 'JSON Lines': ['jsonl', 'ndjson', 'json'] } });
   if (!file) {
     return;
   }

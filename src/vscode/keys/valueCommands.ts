@@ -19,6 +19,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { shortened } from '../../report/messageText';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { uriFromKey } from '../shared/targets/keyUri';
@@ -60,6 +61,9 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
   const format = equalBytes(stored.value, shown)
     ? formats[1]
     : await showQuickPick(formats, { title, placeHolder: l10n.t('Choose a format') });
+  if (!format) {
+    return;
+  }
   const folder = vscode.workspace.workspaceFolders?.find(({ uri }) => uri.scheme === 'file')?.uri;
   // The last segment alone is often the same for many keys, such as `config`.
   const name =
@@ -68,9 +72,12 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
       .slice(-2)
       .join('-')
       .replaceAll(/[^\w.-]+/g, '-') || 'value';
-  const file =
-    format &&
-    (await vscode.window.showSaveDialog({ title, ...(folder && { defaultUri: vscode.Uri.joinPath(folder, name) }) }));
+  const [file] = await showFileDialog({
+    kind: 'save',
+    title,
+    ...(folder && { defaultUri: vscode.Uri.joinPath(folder, name) }),
+    allowsOtherMachines: true,
+  });
   if (file) {
     await writeChosenFile(file, format.bytes);
     void showInformationMessage(l10n.t('Saved {0}.', shortened(file.fsPath)));
@@ -104,7 +111,12 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
 
 async function chooseValueFile(): Promise<ValueFile | undefined> {
   const title = l10n.t('Load Value from File');
-  const [uri] = (await vscode.window.showOpenDialog({ title, openLabel: l10n.t('Load Value') })) ?? [];
+  const [uri] = await showFileDialog({
+    kind: 'open',
+    title,
+    openLabel: l10n.t('Load Value'),
+    allowsOtherMachines: true,
+  });
   if (!uri) {
     return undefined;
   }

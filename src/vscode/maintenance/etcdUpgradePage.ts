@@ -1,6 +1,5 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { etcdUpgradeCapability } from '../../capabilities/maintenance';
 import { readRegularFile, withPurpose } from '../../core/base/regularFile';
 import type { ClusterFacts } from '../../core/health/healthFacts';
@@ -16,6 +15,7 @@ import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';
 import { liveStore } from '../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { capabilityPage } from '../shared/panels/capabilityPage';
 import type { Services } from '../shared/services';
 
@@ -75,12 +75,12 @@ async function chooseTarget(title: string, facts: ClusterFacts): Promise<string 
 }
 
 async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
-  const files =
-    (await vscode.window.showOpenDialog({
-      title: l10n.t('Choose the Manifests, Unit Files or Configuration Files of the Members'),
-      openLabel: l10n.t('Check'),
-      canSelectMany: true,
-    })) ?? [];
+  const files = await showFileDialog({
+    kind: 'open',
+    title: l10n.t('Choose the Manifests, Unit Files or Configuration Files of the Members'),
+    openLabel: l10n.t('Check'),
+    canSelectMany: true,
+  });
   return Promise.all(
     files.map(async ({ fsPath }) => ({
       source: basename(fsPath),

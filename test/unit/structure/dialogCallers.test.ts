@@ -10,12 +10,21 @@ const names =
 /** Called on `window`, or taken out of it first: `const { showInputBox } = vscode.window`. */
 const caller = new RegExp(`\\bwindow\\s*\\??\\.\\s*(${names})\\b|\\b(${names})\\b[^{}]*\\}\\s*=[^;]*\\bwindow\\b`);
 
+function findCallers(pattern: RegExp): readonly string[] {
+  const files = readdirSync(join(repositoryRoot, 'src'), { recursive: true, encoding: 'utf8' });
+  return files.filter(
+    name => name.endsWith('.ts') && pattern.test(readFileSync(join(repositoryRoot, 'src', name), 'utf8')),
+  );
+}
+
 describe('messages, progress, inputs, picks and status bar texts', () => {
   it('pass through shared/dialogs, which neutralizes links and icons', () => {
-    const files = readdirSync(join(repositoryRoot, 'src'), { recursive: true, encoding: 'utf8' });
-    const callers = files.filter(
-      name => name.endsWith('.ts') && caller.test(readFileSync(join(repositoryRoot, 'src', name), 'utf8')),
-    );
-    assert.deepEqual(callers, [join('vscode', 'shared', 'dialogs', 'dialogs.ts')]);
+    assert.deepEqual(findCallers(caller), [join('vscode', 'shared', 'dialogs', 'dialogs.ts')]);
+  });
+});
+
+describe('file dialogs', () => {
+  it('pass through shared/dialogs, which refuses the files of a different machine', () => {
+    assert.deepEqual(findCallers(/show(Open|Save)Dialog/), [join('vscode', 'shared', 'dialogs', 'fileDialog.ts')]);
   });
 });

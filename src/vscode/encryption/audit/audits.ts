@@ -16,6 +16,7 @@ import type { ConnectionConfiguration } from '../../../report/connectionConfigur
 import type { Level } from '../../../report/verdict';
 import type { ClusterStatus, ClusterVerdict } from '../../shared/connections/clusterStatus';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import { saveReport } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
@@ -181,13 +182,13 @@ export function exportAudit({ result, gaps, formats }: AuditAnswer): Promise<boo
 }
 
 async function withLog(request: AuditRequest): Promise<AuditRequest | undefined> {
-  const [folder] =
-    (await vscode.window.showOpenDialog({
-      title: l10n.t('Choose a copy of the folder member/wal'),
-      openLabel: l10n.t('Choose'),
-      canSelectFolders: true,
-      canSelectFiles: false,
-    })) ?? [];
+  const [folder] = await showFileDialog({
+    kind: 'open',
+    title: l10n.t('Choose a copy of the folder member/wal'),
+    openLabel: l10n.t('Choose'),
+    canSelectFolders: true,
+    canSelectFiles: false,
+  });
   return folder && { ...request, logFolder: folder.fsPath };
 }
 

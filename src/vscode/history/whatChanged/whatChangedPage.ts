@@ -220,7 +220,7 @@ async function fetchAndRead(
     // Not the workspace, so that it does not end up in a repository.
     folder: vscode.Uri.file(homedir()),
   });
-  if (file?.scheme !== 'file') {
+  if (!file) {
     return undefined;
   }
   await withCancellableProgress(l10n.t('Fetching the write-ahead log from {0}', shortened(ssh)), (_report, signal) =>

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { commands } from '../../../manifest/commands';
 import { showQuickPick } from '../../shared/dialogs/dialogs';
+import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import type { Services } from '../../shared/services';
 
 /**
@@ -38,14 +39,16 @@ async function chooseLog(): Promise<vscode.Uri | undefined> {
   };
   // Not every system has a dialog for both.
   const chosen = await showQuickPick([folder, archive], { title });
-  const files =
-    chosen &&
-    (await vscode.window.showOpenDialog({
-      title,
-      openLabel: l10n.t('Open'),
-      canSelectFiles: chosen === archive,
-      canSelectFolders: chosen === folder,
-      ...(chosen === archive && { filters: { [l10n.t('Archives')]: ['gz', 'tgz', 'tar', 'zip'] } }),
-    }));
-  return files?.[0];
+  if (!chosen) {
+    return undefined;
+  }
+  const [file] = await showFileDialog({
+    kind: 'open',
+    title,
+    openLabel: l10n.t('Open'),
+    canSelectFiles: chosen === archive,
+    canSelectFolders: chosen === folder,
+    ...(chosen === archive && { filters: { [l10n.t('Archives')]: ['gz', 'tgz', 'tar', 'zip'] } }),
+  });
+  return file;
 }

@@ -5,6 +5,7 @@ import { readKeyFile } from '../../../capabilities/encryption/atRest/readConfigu
 import { isConfigurationError } from '../../../core/encryption/configuration/configurationError';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
+import { showFileDialog } from '../dialogs/fileDialog';
 import { findConfigurations } from './foundConfigurations';
 
 export interface ConfigurationQuestion {
@@ -64,13 +65,13 @@ export async function askConfigurationFile(question: ConfigurationQuestion): Pro
 }
 
 async function pickFile(title: string): Promise<ConfigurationAnswer | undefined> {
-  const [uri] =
-    (await vscode.window.showOpenDialog({
-      title,
-      openLabel: l10n.t('Choose'),
-      // A token has no ending.
-      filters: { [l10n.t('All Files')]: ['*'], [l10n.t('YAML or JSON')]: ['yaml', 'yml', 'json'] },
-    })) ?? [];
+  const [uri] = await showFileDialog({
+    kind: 'open',
+    title,
+    openLabel: l10n.t('Choose'),
+    // A token has no ending.
+    filters: { [l10n.t('All Files')]: ['*'], [l10n.t('YAML or JSON')]: ['yaml', 'yml', 'json'] },
+  });
   return uri && { file: uri.fsPath };
 }
 

@@ -4,7 +4,8 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { replacePrivateFile } from '../../../core/base/partialFiles';
 import { shortened } from '../../../report/messageText';
 import { notWrittenSentence } from '../../../report/notWrittenSentence';
-import { showErrorMessage, showInformationMessage } from './dialogs';
+import { showInformationMessage } from './dialogs';
+import { showFileDialog } from './fileDialog';
 
 export interface SaveQuestion {
   readonly title: string;
@@ -18,32 +19,31 @@ export interface SaveQuestion {
   readonly saveLabel?: string;
   /** The suggested folder. Defaults to that of the workspace, if there is one. */
   readonly folder?: vscode.Uri;
+  /** True if the file is written with {@link writeChosenFile}. */
+  readonly allowsOtherMachines?: boolean;
 }
 
-/** Asks for a file. Returns undefined if the user closes the dialog. */
-export function askForFile({
+/** Asks for a file. Returns undefined if the user closes the dialog, or chooses a different machine. */
+export async function askForFile({
   title,
   name,
   ending,
   format,
   otherFormats,
   saveLabel,
+  allowsOtherMachines,
   folder = vscode.workspace.workspaceFolders?.[0]?.uri,
-}: SaveQuestion): Thenable<vscode.Uri | undefined> {
+}: SaveQuestion): Promise<vscode.Uri | undefined> {
   const fileName = `${name.replaceAll(/[^\w.-]+/g, '-').slice(0, 80)}.${ending}`;
-  return vscode.window.showSaveDialog({
+  const [file] = await showFileDialog({
+    kind: 'save',
     title,
     filters: { [format]: [ending], ...otherFormats },
     ...(folder && { defaultUri: vscode.Uri.joinPath(folder, fileName) }),
     saveLabel,
+    allowsOtherMachines,
   });
-}
-
-export function showNotOnThisMachine(uri: vscode.Uri): void {
-  const place = shortened(uri.toString(true));
-  void showErrorMessage(
-    l10n.t('{0} is not on the machine where the extension runs. Choose a folder of that machine.', place),
-  );
+  return file;
 }
 
 /**
@@ -70,7 +70,7 @@ export async function writeChosenFile(uri: vscode.Uri, bytes: Uint8Array): Promi
  * @param makeText called after the user has chosen the file. Nothing is written if it throws.
  */
 export async function saveText(question: SaveQuestion, makeText: () => string | Promise<string>): Promise<boolean> {
-  const uri = await askForFile(question);
+  const uri = await askForFile({ ...question, allowsOtherMachines: true });
   if (!uri) {
     return false;
   }

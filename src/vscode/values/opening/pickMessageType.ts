@@ -10,6 +10,7 @@ import type { SchemaFile } from '../../../core/kubernetes/messages/readSchemaFil
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { shortened } from '../../../report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { showFileDialog } from '../../shared/dialogs/fileDialog';
 import { entryOfKey, loadSchemaFile, messageTypeEntries, setMessageType } from '../../shared/values/messageTypes';
 
 /** Maximum number of `.proto` files of the workspace to offer. */
@@ -69,7 +70,7 @@ async function pickFile(title: string): Promise<string | undefined> {
   if (picked !== other) {
     return picked?.file;
   }
-  const [uri] = (await vscode.window.showOpenDialog({ title: placeHolder, openLabel: l10n.t('Choose') })) ?? [];
+  const [uri] = await showFileDialog({ kind: 'open', title: placeHolder, openLabel: l10n.t('Choose') });
   return uri?.fsPath;
 }
 
