@@ -4,11 +4,11 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdir, readdir, readlink, rm, stat } from 'node:fs/promises';
-import { hostname } from 'node:os';
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdscopeError } from './errors';
 import { endProcessIn } from './folderProcess';
+import { isSameMachine, machineMarks } from './machineMarks';
 import { readRegularFile } from './regularFile';
 
 /** The machine, the process, when it started, and a random part. Earlier versions did not write when it started. */
@@ -23,7 +23,7 @@ const maxAge = 7 * 24 * 60 * 60 * 1000;
 /** Returns a new path in a folder, which names this process. */
 export async function ownPath(folder: string): Promise<string> {
   const start = (await findStart(process.pid)) ?? '';
-  return join(folder, `${await machine()}-${process.pid}.${start}-${randomBytes(3).toString('hex')}`);
+  return join(folder, `${await machineMarks()}-${process.pid}.${start}-${randomBytes(3).toString('hex')}`);
 }
 
 /**
@@ -61,12 +61,15 @@ export async function removeLeftFolders(parent: string): Promise<void> {
 
 /** Returns the paths in a folder whose processes have ended. */
 export async function leftIn(folder: string): Promise<readonly string[]> {
-  const here = await machine();
+  const here = await machineMarks();
   const left: string[] = [];
   for (const name of await readdir(folder).catch(() => [])) {
-    const [, place, pid, start] = ownName.exec(name) ?? [];
+    const [, place = '', pid, start] = ownName.exec(name) ?? [];
     const path = join(folder, name);
-    if (pid !== undefined && (place === here ? !(await isRunning(Number(pid), start)) : await isOld(path))) {
+    if (
+      pid !== undefined &&
+      (isSameMachine(place, here) ? !(await isRunning(Number(pid), start)) : await isOld(path))
+    ) {
       left.push(path);
     }
   }
@@ -76,12 +79,6 @@ export async function leftIn(folder: string): Promise<readonly string[]> {
 async function isOld(path: string): Promise<boolean> {
   const found = await stat(path).catch(() => undefined);
   return found !== undefined && Date.now() - found.mtimeMs > maxAge;
-}
-
-/** Returns the host name and, on Linux, the namespace of the process ids: containers can share a host name and a home directory. */
-async function machine(): Promise<string> {
-  const namespace = await readlink('/proc/self/ns/pid').catch(() => '');
-  return `${hostname()}${namespace.replace(/\D+/g, '.').replace(/\.$/, '')}`;
 }
 
 /** @param start distinguishes a process from a later one with the same id; empty if unknown. */

@@ -18,7 +18,8 @@ describe('folders that name their process', () => {
   it('are deleted with the next window if that process has ended, or if nobody can know after a week', async () => {
     const own = basename(await makeOwnFolder(parent));
     const ended = own.replace(`-${process.pid}.`, `-${2 ** 22 + 1}.`);
-    const names = { ended, elsewhere: `another-host-${ended}`, old: `another-${ended}`, foreign: 'somebody-elses' };
+    const elsewhere = ended.replace(/^[^-]+/, '00000000.00000000');
+    const names = { ended, elsewhere, old: `another-${elsewhere}`, foreign: 'somebody-elses' };
     for (const name of Object.values(names)) {
       await mkdir(join(parent, name));
     }
@@ -27,6 +28,18 @@ describe('folders that name their process', () => {
     await removeLeftFolders(parent);
     assert.deepEqual((await readdir(parent)).sort(), [own, names.elsewhere, names.foreign].sort());
     await removeLeftFolders(join(parent, 'missing'));
+  });
+
+  it('are deleted after the host name has changed, and after a restart of the machine', async function () {
+    if (process.platform === 'win32') {
+      skip(this, 'the host name of Windows does not follow the network');
+    }
+    const own = basename(await makeOwnFolder(parent));
+    const ended = own.replace(`-${process.pid}.`, `-${2 ** 22 + 1}.`);
+    await mkdir(join(parent, ended.replace(/^\w+/, '00000000')));
+    await mkdir(join(parent, ended.replace(/\.\w+/, '.00000000')));
+    await removeLeftFolders(parent);
+    assert.deepEqual(await readdir(parent), [own]);
   });
 
   it('are deleted if a later process has the same id', async function () {
