@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '../capabilities/source';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
-import { readRegularFile } from '../core/base/regularFile';
+import { readTextFile } from '../core/base/textFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import { collectMembers } from '../core/health/members/collectMembers';
 import { type ClusterCondition, conditionOf } from '../core/health/members/quorum';
@@ -207,13 +207,13 @@ const maxPemBytes = 4 * 1024 * 1024;
 
 /**
  * Reads the PEM files of a configuration. They are read for each connection, so that a renewed certificate is used the
- * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readRegularFile} does.
+ * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readTextFile} does.
  */
 export async function readTlsFiles(tls: ConnectionConfiguration['tls']): Promise<TlsOptions | undefined> {
   if (tls === undefined) {
     return undefined;
   }
-  const read = (path: string | undefined) => (path === undefined ? undefined : readRegularFile(path, maxPemBytes));
+  const read = (path: string | undefined) => (path === undefined ? undefined : readTextFile(path, maxPemBytes));
   const [ca, certificate, key] = await Promise.all([read(tls.caFile), read(tls.certificateFile), read(tls.keyFile)]);
   return {
     ...(ca && { ca }),

@@ -3,6 +3,7 @@ import { hexFromBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
+import { findUtf16, toUtf8 } from '../../core/base/textFile';
 import { marksIncomplete } from '../../core/inspection/exportKeys';
 import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import type { DesiredKey } from '../../core/writes/changePlan';
@@ -54,7 +55,8 @@ export function importTexts(path: string, { name }: ConnectionConfiguration, not
 export async function exportedKeys(
   path: string,
 ): Promise<{ readonly keys: readonly DesiredKey[]; readonly notes: readonly string[] }> {
-  const text = textFromBytes(await readRegularFile(path, maxWrittenBytes));
+  const bytes = await readRegularFile(path, maxWrittenBytes);
+  const text = textFromBytes(toUtf8(bytes));
   if (text === undefined) {
     throw new EtcdscopeError('file.notAnExport', { line: 1 });
   }
@@ -71,5 +73,13 @@ export async function exportedKeys(
     }
   }
   const notes = lines.some(marksIncomplete) ? [l10n.t('⚠ This export is incomplete. Its last line says why.')] : [];
+  // Windows PowerShell decodes the output of a program with the code page of the console.
+  if (findUtf16(bytes) && /\P{ASCII}/u.test(text)) {
+    notes.push(
+      l10n.t(
+        '⚠ This file is in UTF-16. If Windows PowerShell wrote it with >, characters that are not ASCII can be wrong. Check them first.',
+      ),
+    );
+  }
   return { keys: [...found.values()], notes };
 }

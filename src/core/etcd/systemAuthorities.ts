@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import tls from 'node:tls';
-import { readRegularFile } from '../base/regularFile';
+import { readTextFile } from '../base/textFile';
 import { certificateBlocks, maxPemBytes } from './tlsMaterial';
 
 /** Where distributions keep their authorities, as Go and thus etcdctl search them (golang/go, src/crypto/x509/root_linux.go). */
@@ -55,5 +55,5 @@ async function listFiles(folder: string): Promise<readonly string[]> {
 }
 
 async function readText(path: string | undefined): Promise<string> {
-  return path ? String(await readRegularFile(path, maxPemBytes).catch(() => '')) : '';
+  return path ? String(await readTextFile(path, maxPemBytes).catch(() => '')) : '';
 }

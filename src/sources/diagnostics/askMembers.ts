@@ -2,7 +2,8 @@
 
 import { getOrCreate } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
-import { fullPath, readRegularFile } from '../../core/base/regularFile';
+import { fullPath } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import { parseInitialCluster } from '../../core/diagnosis/knownMember';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
@@ -134,7 +135,7 @@ async function readTls({ host, profile }: MemberRoute, { login, programs, signal
   );
   const paths = wanted.map(([, path = '']) => path);
   const contents = await (given || host === undefined
-    ? Promise.all(paths.map(path => readRegularFile(fullPath(path), maxPemBytes)))
+    ? Promise.all(paths.map(path => readTextFile(fullPath(path), maxPemBytes)))
     : readOnHost(host, paths, programs, signal));
   return {
     ...Object.fromEntries(wanted.map(([name], index) => [name, contents[index]])),

@@ -1,4 +1,5 @@
 /** Files, folders and archives on this machine. */
+
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, realpath, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
@@ -8,6 +9,7 @@ import { createGunzip } from 'node:zlib';
 import { drain } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
 import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
+import { findUtf16, streamAsUtf8 } from '../../core/base/textFile';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import { formatOf, withStart } from '../../core/snapshot/archive/fileFormat';
 import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
@@ -196,17 +198,16 @@ export async function* textFile(
     limited(pipeline(Readable.from(packed.content), createGunzip({ chunkSize: chunkBytes }), () => undefined));
   const { start, content } = isPacked ? await withStart(explained(unpacked(), name)) : packed;
   const path = isPacked ? undefined : file;
-  const isWide = start[0] === 0xff && start[1] === 0xfe;
   // A crash leaves zeros in a log, but not in its first line.
-  if ((!isWide && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
+  if ((!findUtf16(start) && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
     yield { name, kind: 'unread', reason: formatOf(start) === 'database' ? 'snapshot' : 'binary' };
     // An entry of an archive must be read completely, or not at all.
     await drain(file === undefined ? content : []);
     return;
   }
-  const text = isWide ? narrowed(content) : content;
+  const text = streamAsUtf8(start, content);
   const { opens } = options;
-  if (opens && path === undefined && !Buffer.from(start).includes('PRIVATE KEY-----')) {
+  if (opens && path === undefined && !isPrivateKey(start)) {
     const copy = join(
       opens.folder,
       randomUUID(),
@@ -221,6 +222,11 @@ export async function* textFile(
     yield { name, kind: 'text', content: text };
     opens?.paths.set(name, path ?? '');
   }
+}
+
+/** @param start The first bytes of a text. In UTF-16, each letter of PEM has a zero beside it. */
+function isPrivateKey(start: Uint8Array): boolean {
+  return Buffer.from(start.filter(byte => byte !== 0)).includes('PRIVATE KEY-----');
 }
 
 /** Bytes. The end of a longer text cannot be opened. */
@@ -248,12 +254,5 @@ async function* explained(content: Content, name: string): AsyncGenerator<Uint8A
     yield* content;
   } catch (error) {
     throw hasCode(error, 'cancelled') ? error : unpackError(error, name);
-  }
-}
-
-async function* narrowed(content: Content): AsyncGenerator<Uint8Array, void> {
-  const decoder = new TextDecoder('utf-16le');
-  for await (const chunk of content) {
-    yield Buffer.from(decoder.decode(chunk, { stream: true }));
   }
 }

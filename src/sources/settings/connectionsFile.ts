@@ -46,7 +46,7 @@ export function connectionsFileText(connections: readonly (SharedConnection | Co
  * too many entries.
  */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
-  const file: unknown = tryParseJson(text.replace(/^\uFEFF/, ''));
+  const file: unknown = tryParseJson(text);
   const entries = isRecord(file) ? file[setting] : undefined;
   if (!Array.isArray(entries) || entries.length > maxImported) {
     return undefined;

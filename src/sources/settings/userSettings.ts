@@ -1,11 +1,13 @@
 /** Reads the settings of VS Code from outside of it. Other programs cannot read its secret storage. */
+
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
 import { EtcdscopeError } from '../../core/base/errors';
 import { isRecord } from '../../core/base/isRecord';
-import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
+import { statRegularFile } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { parseConnections } from './parseConnections';
 
@@ -74,13 +76,13 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
   const files: SettingsFile[] = [];
   let first: Omit<UserSettings, 'files'> | undefined;
   for (const path of given === undefined ? await usualFiles() : [given]) {
-    const bytes = await readRegularFile(path, maxBytes).catch(async (error: unknown) => {
+    const bytes = await readTextFile(path, maxBytes).catch(async (error: unknown) => {
       // A file that exists can have marks, even if it cannot be read.
       if (given !== undefined || (await statRegularFile(path).catch(() => undefined))) {
         throw error;
       }
     });
-    const text = bytes?.toString().replace(/^\uFEFF/, '') ?? '';
+    const text = bytes?.toString() ?? '';
     if (/etcdscope\.(agents\.)?connections/.test(text)) {
       const errors: ParseError[] = [];
       const settings: unknown = parse(text, errors, { allowTrailingComma: true });

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord } from '../../core/base/isRecord';
-import { readRegularFile } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import { views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { numberText, shortened } from '../../report/messageText';
@@ -38,7 +38,7 @@ export async function importConnections({ connectionSettings }: ConnectionFeatur
   if (!file) {
     return;
   }
-  const text = (await readRegularFile(file.fsPath, maxFileBytes)).toString();
+  const text = (await readTextFile(file.fsPath, maxFileBytes)).toString();
   const planNow = () => planImport(text, connectionSettings.read().connections);
   const plan = planNow();
   if (!plan) {

@@ -1,7 +1,8 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { etcdUpgradeCapability } from '../../capabilities/maintenance';
-import { readRegularFile, withPurpose } from '../../core/base/regularFile';
+import { withPurpose } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
 import {
@@ -84,14 +85,9 @@ async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
   return Promise.all(
     files.map(async ({ fsPath }) => ({
       source: basename(fsPath),
-      text: textOf(await withPurpose('etcdConfiguration', readRegularFile(fsPath, maxFile))),
+      text: (await withPurpose('etcdConfiguration', readTextFile(fsPath, maxFile))).toString(),
     })),
   );
-}
-
-/** Editors on Windows write UTF-16 with a mark at the beginning. */
-function textOf(bytes: Buffer): string {
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
 }
 
 async function readRecords(

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { readRegularFile, statRegularFile, withPurpose } from '../../../core/base/regularFile';
+import { readTextFile, toUtf8 } from '../../../core/base/textFile';
 import { parseToken, readBootstrapConfiguration } from '../../../core/encryption/configuration/bootstrapData';
 import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
@@ -28,17 +29,14 @@ export type KeyFile =
  * @throws EtcdscopeError `file.unreadable`, `encryption.noConfiguration`; ConfigurationError with each problem and its position.
  */
 export async function readKeyFile(path: string): Promise<KeyFile> {
-  const isArchive = (await readFormat(path)).content === 'tar';
-  const bytes = await withPurpose(
-    'encryptionConfiguration',
-    readRegularFile(path, isArchive ? maxArchiveBytes : maxBytes),
-  );
-  if (isArchive) {
-    return { kind: 'archive', configuration: parseEncryptionConfiguration(await findInArchive(bytes, path)) };
+  if ((await readFormat(path)).content === 'tar') {
+    const archive = await withPurpose('encryptionConfiguration', readRegularFile(path, maxArchiveBytes));
+    return { kind: 'archive', configuration: parseEncryptionConfiguration(await findInArchive(archive, path)) };
   }
-  const password = parseToken(bytes.toString());
+  const text = (await withPurpose('encryptionConfiguration', readTextFile(path, maxBytes))).toString();
+  const password = parseToken(text);
   return password === undefined
-    ? { kind: 'configuration', configuration: parseEncryptionConfiguration(bytes.toString()) }
+    ? { kind: 'configuration', configuration: parseEncryptionConfiguration(text) }
     : { kind: 'token', password };
 }
 
@@ -80,7 +78,7 @@ export async function readHashedConfiguration(
 ): Promise<{ readonly configuration: EncryptionConfiguration; readonly hash: string }> {
   const bytes = await withPurpose('encryptionConfiguration', readRegularFile(path, maxBytes));
   return {
-    configuration: parseEncryptionConfiguration(bytes.toString('utf8')),
+    configuration: parseEncryptionConfiguration(toUtf8(bytes).toString()),
     hash: createHash('sha256').update(bytes).digest('hex'),
   };
 }

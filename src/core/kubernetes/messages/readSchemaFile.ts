@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import type { Root } from 'protobufjs';
 import { EtcdscopeError, hasCode } from '../../base/errors';
 import { fileVersion, fullPath, readRegularFile, statRegularFile } from '../../base/regularFile';
+import { readTextFile } from '../../base/textFile';
 import { registryOf } from './messageRegistry';
 import type { MessageSchema } from './messageType';
 
@@ -64,11 +65,11 @@ async function readProtoFiles(first: string) {
   let left = maxBytes;
   for (const path of paths) {
     versions.push(await fileVersion(path));
-    const bytes = await readRegularFile(path, left);
+    const bytes = await readTextFile(path, left);
     left -= bytes.length;
     let imports: readonly string[];
     try {
-      const parsed = protobuf.parse(bytes.toString().replace(/^\ufeff/, ''), root, { keepCase: true });
+      const parsed = protobuf.parse(bytes.toString(), root, { keepCase: true });
       imports = [...(parsed.imports ?? []), ...(parsed.weakImports ?? [])];
     } catch (error) {
       const line = /line (\d+)\)$/.exec(String(error))?.[1];

@@ -1,5 +1,7 @@
 /** Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many ways. */
+
 import { joinBytes } from '../../base/bytes';
+import { findUtf16 } from '../../base/textFile';
 
 /** `increments` is an incremental backup of etcd-backup-restore, `log` a file of a write-ahead log. */
 export type FileFormat =
@@ -19,6 +21,7 @@ export type FileFormat =
   | 'encrypted'
   | 'webPage'
   | 'objects'
+  | 'utf16'
   | 'zeros';
 
 /** The number of bytes that are enough for every format: the header of a tar archive. */
@@ -58,6 +61,9 @@ export function formatOf(bytes: Uint8Array): FileFormat | undefined {
   const [found] = signatures.find(([, at, text]) => start.startsWith(text, at)) ?? [];
   if (found !== undefined) {
     return found;
+  }
+  if (findUtf16(bytes)) {
+    return 'utf16';
   }
   // RFC 1950, 2.2: method 8, a window of 32 KB, and a remainder.
   if (start[0] === 'x' && start.length > 1 && (0x7800 + start.charCodeAt(1)) % 31 === 0) {

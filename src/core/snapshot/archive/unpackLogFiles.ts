@@ -1,6 +1,7 @@
 import { type FileHandle, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Entry, fromFdPromise, type ZipFile } from 'yauzl';
+import { EtcdscopeError } from '../../base/errors';
 import { createPrivateFile, openRegularFile, statRegularFile } from '../../base/regularFile';
 import { maxSegmentBytes } from '../wal/logFiles';
 import type { ArchiveEntry, ArchiveProgress } from './archiveEntry';
@@ -57,6 +58,9 @@ export async function* archiveEntries(
   progress: ArchiveProgress = { read: 0 },
 ): AsyncGenerator<ArchiveEntry, void> {
   const { format } = await readFormat(path);
+  if (format === 'utf16') {
+    throw new EtcdscopeError('snapshot.notDatabase', { format });
+  }
   const { handle } = await openRegularFile(path);
   try {
     yield* format === 'zip' ? zipEntries(handle.fd, progress) : packedTar(handle, format, progress);

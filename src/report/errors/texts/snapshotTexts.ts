@@ -334,6 +334,11 @@ function wrongFormatText(format: string | undefined, path: string): string {
         '{path} contains Kubernetes objects as text, not a snapshot of etcd. Restore them with kubectl apply.',
         { path },
       );
+    case 'utf16':
+      return l10n.t(
+        '{path} is text in UTF-16. Windows PowerShell converts everything that it writes with >, which corrupts a snapshot or an archive. Copy it again with scp, or run the command in cmd or PowerShell 7.4.',
+        { path },
+      );
     case 'zeros':
       return l10n.t('{path} begins with empty bytes, like a file whose copy was interrupted. Use a different copy.', {
         path,

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
-import { readRegularFile } from '../../../core/base/regularFile';
+import { readTextFile } from '../../../core/base/textFile';
 import { type JsonValue, listAt, textAt } from '../../../core/kubernetes/json';
 
 export interface FoundConfiguration {
@@ -53,7 +53,7 @@ export async function findConfigurations(root = '/'): Promise<readonly FoundConf
 /** Returns the path that the API server's static pod names, translated from the pod's mount to the host. */
 async function fileNamedByManifest(root: string): Promise<string | undefined> {
   try {
-    const text = (await readRegularFile(join(root, manifest), maxManifestBytes)).toString('utf8');
+    const text = (await readTextFile(join(root, manifest), maxManifestBytes)).toString('utf8');
     const pod: JsonValue = parse(text, { maxAliasCount: 100 });
     const file = flagOf(pod);
     return file === undefined || !isAbsolute(file) ? undefined : join(root, onHost(pod, file));

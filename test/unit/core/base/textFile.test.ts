@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import { text as readAll } from 'node:stream/consumers';
+import { streamAsUtf8, toUtf8 } from '../../../../src/core/base/textFile';
+import { encodingsOfWindows } from '../../../support/encodingsOfWindows';
+
+describe('a text file', () => {
+  const text = 'Grüße\r\n😀 \ufeff 键\n';
+
+  for (const [name, encode] of Object.entries(encodingsOfWindows)) {
+    it(`in ${name} becomes UTF-8, wherever a stream divides it`, async () => {
+      const bytes = encode(text);
+      assert.equal(toUtf8(bytes).toString(), text);
+      for (let at = 0; at <= bytes.length; at++) {
+        const chunks = Readable.from([bytes.subarray(0, at), bytes.subarray(at)]);
+        assert.equal(await readAll(streamAsUtf8(bytes, chunks)), text);
+      }
+    });
+  }
+
+  it('keeps its bytes if it has no mark, or is malformed', () => {
+    for (const bytes of [[], [0xff], [0x30, 0x82, 0xff], [0xff, 0xfe, 0x41], [0xff, 0xfe, 0x00, 0xd8]]) {
+      assert.deepEqual([...toUtf8(Buffer.from(bytes))], bytes);
+    }
+  });
+});

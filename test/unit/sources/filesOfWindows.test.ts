@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
+import { gzipSync } from 'node:zlib';
+import { readHashedConfiguration, readKeyFile } from '../../../src/capabilities/encryption/atRest/readConfiguration';
+import { exportedKeys } from '../../../src/capabilities/keys';
+import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
+import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
+import { errorSentence } from '../../../src/report/errors/errorSentences';
+import { unpackLog } from '../../../src/sources/files/unpackLog';
+import { readTlsFiles } from '../../../src/sources/openConnection';
+import { readUserSettings } from '../../../src/sources/settings/userSettings';
+import { encodingsOfWindows } from '../../support/encodingsOfWindows';
+
+const configuration = `apiVersion: apiserver.config.k8s.io/v1
+kind: EncryptionConfiguration
+resources: [{ resources: [secrets], providers: [{ identity: {} }] }]
+`;
+
+/** For each kind of file: its name, a text, and what reads it. */
+const readers: readonly (readonly [string, string, (path: string) => Promise<unknown>])[] = [
+  ['keys.jsonl', '{"key":"/a","value":"b"}\r\n', exportedKeys],
+  ['keys.yaml', configuration, readKeyFile],
+  ['rollout.yaml', configuration, async path => (await readHashedConfiguration(path)).configuration],
+  ['ca.crt', rootCertificates[0] ?? '', caFile => readTlsFiles({ caFile })],
+  ['settings.json', '{"etcdscope.connections":[{"id":"a","name":"ä","endpoints":["http://a:1"]}]}', readUserSettings],
+  ['a.proto', 'syntax = "proto3"; message A {}', async path => (await readSchemaFile(path)).messageNames],
+];
+
+describe('a file that Windows PowerShell has written', () => {
+  let folder: string;
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-text-'));
+  });
+  after(() => rm(folder, { recursive: true, force: true }));
+
+  async function write(name: string, content: Uint8Array | string): Promise<string> {
+    await writeFile(join(folder, name), content);
+    return join(folder, name);
+  }
+
+  for (const [name, text, read] of readers) {
+    it(`is read as any other ${name}`, async () => {
+      const expected = await read(await write(name, text));
+      for (const encode of Object.values(encodingsOfWindows)) {
+        assert.deepEqual(await read(await write(name, encode(text))), expected);
+      }
+    });
+  }
+
+  it('is imported with a warning if PowerShell can have changed its letters', async () => {
+    const path = await write('keys.jsonl', encodingsOfWindows['UTF-16 LE']('{"key":"/a","value":"├ñ"}'));
+    assert.match((await exportedKeys(path)).notes.join(), /characters that are not ASCII can be wrong/);
+  });
+
+  it('is refused with that cause if it was a snapshot or an archive', async () => {
+    const converted = encodingsOfWindows['UTF-16 LE'](gzipSync('member').toString('latin1').repeat(500));
+    const path = await write('member.tgz', converted);
+    for (const open of [() => openSnapshot(path), () => unpackLog(path, folder)]) {
+      await assert.rejects(open, error => /Windows PowerShell converts/.test(errorSentence(error, { all: [] })));
+    }
+  });
+});
