@@ -12,7 +12,11 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
   build:
+    needs: test
     # Only macOS can sign its executable. It builds the others too.
     runs-on: macos-latest
     timeout-minutes: 30

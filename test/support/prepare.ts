@@ -10,6 +10,7 @@ import { buildKine } from './etcd/startKine';
 import { buildNodes } from './nodes/startNodes';
 import { writeSuiteReport } from './suiteReport';
 import { unavailableExitCode } from './unavailableError';
+import { findDesktop, usesDesktop } from './vscode/desktopHost';
 import { installVscodeServer } from './vscode/vscodeInstallation';
 
 const preparations: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -21,7 +22,7 @@ const preparations: Readonly<Record<string, () => Promise<unknown>>> = {
   'kine-0.17': () => buildKine('0.17'),
   kubernetes: findKubernetes,
   'node-disks': buildNodes,
-  vscode: () => findWindow('current'),
+  vscode: () => (usesDesktop ? findDesktop() : findWindow('current')),
   'vscode-minimum': () => findWindow('minimum'),
 };
 

@@ -24,6 +24,7 @@ import { unpackLog } from '../../src/sources/files/unpackLog';
 import { unpackSnapshot } from '../../src/sources/files/unpackSnapshot';
 import { workOnTexts, workOnValues } from '../support/hostileWork';
 import { startKmsPlugin } from '../support/kmsPlugin';
+import { noUnixSockets, skipOnWindows } from '../support/windows';
 
 /** Short, because Node.js quotes only a few characters of a long text. */
 const secret = 'hunter2';
@@ -99,7 +100,10 @@ describe('an error', () => {
   };
 
   for (const [name, fail] of Object.entries(failures)) {
-    it(`does not quote ${name}`, async () => {
+    it(`does not quote ${name}`, async function () {
+      if (name.includes('KMS')) {
+        skipOnWindows(this, noUnixSockets);
+      }
       let error: unknown;
       try {
         await fail();

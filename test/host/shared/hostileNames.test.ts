@@ -29,6 +29,7 @@ import { assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { skipOnWindows } from '../../support/windows';
 import { closeEditors, openEditor, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -201,9 +202,7 @@ describe('hostile names', function () {
   });
 
   it('run no command from the name of a snapshot file', async function () {
-    if (process.platform === 'win32') {
-      skip(this, 'Windows has no colons in the names of files');
-    }
+    skipOnWindows(this, 'Windows has no colons in the names of files');
     const directory = await mkdtemp(join(tmpdir(), 'etcdscope-names-'));
     const path = join(directory, `${hostile}.db`);
     const target = { connectionId: snapshotEntry(path, []).id };

@@ -20,6 +20,7 @@ import { assertSome, eventually } from '../../support/eventually';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { backupsBeside } from '../../support/vscode/backups';
+import { noUnixSockets, skipOnWindows } from '../../support/windows';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { statusBarTexts, waitForStatus } from '../shownParts';
 import { answering, closeEditors, openEditor, type, uriOf } from '../testCluster';
@@ -48,6 +49,7 @@ describe('documents of encrypted values', function () {
   let connectionCount = 0;
 
   before(async function () {
+    skipOnWindows(this, noUnixSockets);
     this.timeout(120_000);
     directory = await mkdtemp(join(tmpdir(), 'etcdscope-sealed-'));
     file = join(directory, 'encryption.yaml');
@@ -65,7 +67,9 @@ describe('documents of encrypted values', function () {
     await plugin?.stop();
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
+    if (directory) {
+      await rm(directory, { recursive: true, force: true });
+    }
   });
   afterEach(closeEditors);
 

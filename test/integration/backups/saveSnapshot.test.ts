@@ -11,6 +11,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type SaveProgress, saveSnapshot } from '../../../src/core/operations';
 import { type RunningEtcd, restoreSnapshot, startEtcd, withEtcd } from '../../support/etcd';
+import { privateFileMode } from '../../support/windows';
 
 const run = promisify(execFile);
 const everything = prefixRange(new Uint8Array(0));
@@ -63,7 +64,7 @@ describe('saving a snapshot @newEtcd', () => {
     assert.equal(saved.size, content.length);
     assert.equal(saved.digest, hexFromBytes(content.subarray(-32)));
     assert.equal(saved.digest, createHash('sha256').update(content.subarray(0, -32)).digest('hex'));
-    assert.equal((await stat(path)).mode & 0o777, 0o600);
+    assert.equal((await stat(path)).mode & 0o777, privateFileMode);
     assert.equal(saved.disagreement, undefined);
     assert.deepEqual(steps.filter(({ step }) => step === 'receive').at(-1), {
       step: 'receive',
@@ -107,7 +108,7 @@ describe('saving a snapshot @newEtcd', () => {
     const packed = await readFile(path);
     assert.equal(saved.size, packed.length);
     assert.equal(saved.digest, hexFromBytes(gunzipSync(packed).subarray(-32)));
-    assert.equal((await stat(path)).mode & 0o777, 0o600);
+    assert.equal((await stat(path)).mode & 0o777, privateFileMode);
   });
 
   it('does not contradict its member after a restore with --bump-revision @slow', async () => {

@@ -14,6 +14,7 @@ import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../src/core/writes/changePlan';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
+import { skipOnWindows } from '../../support/windows';
 
 describe('exporting keys', function () {
   this.timeout(120_000);
@@ -86,7 +87,8 @@ describe('exporting keys', function () {
     assert.equal((await planChanges(store, before)).changes.length, 0, 'importing again changes nothing');
   });
 
-  it('writes a script that bash runs as it should', async () => {
+  it('writes a script that bash runs as it should', async function () {
+    skipOnWindows(this, 'Windows has no bash');
     for (const name of awkward) {
       await store.put(Buffer.from(name, 'latin1'), Buffer.from(`${name}\0 value\n`, 'latin1'));
     }

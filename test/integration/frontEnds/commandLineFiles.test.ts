@@ -18,6 +18,7 @@ import { eventually } from '../../support/eventually';
 import { withMcpServer } from '../../support/mcpClient';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
+import { skipOnWindows } from '../../support/windows';
 
 describe('the files of the command line', function () {
   this.timeout(120_000);
@@ -41,9 +42,7 @@ describe('the files of the command line', function () {
   });
 
   it('replace no link, no pipe and no input', async function () {
-    if (process.platform === 'win32') {
-      skip(this, 'Windows has no named pipes in folders');
-    }
+    skipOnWindows(this, 'Windows has no named pipes in folders');
     await symlink(path('a.db'), path('link'));
     await symlink(folder, path('same'));
     execFileSync('mkfifo', [path('pipe')]);

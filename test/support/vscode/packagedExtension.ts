@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../processes';
 import { repositoryRoot } from '../repositoryRoot';
+import { runDesktopCommand, usesDesktop } from './desktopHost';
 import { installVscodeServer } from './vscodeInstallation';
 
 /** The file that `npm run package` writes. */
@@ -9,12 +10,17 @@ export const packageFile = join(repositoryRoot, 'dist/etcdscope.vsix');
 
 /** Installs the .vsix into a folder for extensions, by VS Code's own installer. */
 export async function installPackage(extensionsDirectory: string): Promise<void> {
+  const installer = join(extensionsDirectory, '../installer');
+  const install = [`--extensions-dir=${extensionsDirectory}`, `--install-extension=${packageFile}`];
+  if (usesDesktop) {
+    await runDesktopCommand([...install, `--user-data-dir=${installer}`]);
+    return;
+  }
   const { directory, node } = await installVscodeServer();
   await run(node, [
     join(directory, 'out/server-main.js'),
-    `--extensions-dir=${extensionsDirectory}`,
-    `--server-data-dir=${join(extensionsDirectory, '../installer')}`,
-    `--install-extension=${packageFile}`,
+    ...install,
+    `--server-data-dir=${installer}`,
     '--accept-server-license-terms',
     '--telemetry-level=off',
   ]);

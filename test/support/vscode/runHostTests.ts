@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util';
 import { repositoryRoot } from '../repositoryRoot';
 import { writeSuiteReport } from '../suiteReport';
 import { UnavailableError, unavailableExitCode } from '../unavailableError';
-import { runInDesktop } from './desktopHost';
+import { runInDesktop, usesDesktop } from './desktopHost';
 import type { HostRun } from './hostRun';
 import { installPackage, makeTestsCarrier } from './packagedExtension';
 import { runInServer } from './serverHost';
@@ -47,7 +47,7 @@ async function main(): Promise<void> {
         ETCDSCOPE_HOST_FILES: files.map(name => basename(name)).join(),
       },
     };
-    const runner = process.env.ETCDSCOPE_HOST === 'desktop' ? runInDesktop : runInServer;
+    const runner = usesDesktop ? runInDesktop : runInServer;
     process.exitCode = await runner(hostRun);
   } finally {
     await rm(directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });

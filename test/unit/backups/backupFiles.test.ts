@@ -11,6 +11,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { encodeNew } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { skip } from '../../support/skip';
+import { skipOnWindows } from '../../support/windows';
 
 const reboot = "'; reboot; $(reboot) `reboot` %n \\";
 const hostile = {
@@ -66,9 +67,7 @@ describe('the files for scheduled backups', () => {
   });
 
   it('pass hostile endpoints, paths and user names to etcdctl as they are', function () {
-    if (process.platform === 'win32') {
-      skip(this, 'Windows has no POSIX shell');
-    }
+    skipOnWindows(this, 'Windows has no POSIX shell');
     const assignments = effective(backupScript(plan, [])).filter(line =>
       /^(set -- .*https|export ETCDCTL_\w+=(?!"\$))/.test(line),
     );

@@ -4,8 +4,8 @@ import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
 import { LogReader } from '../../../src/core/diagnosis/logs/logReader';
 import { textOfReport } from '../../../src/report/writers/reportText';
-import { skip } from '../../support/skip';
 import { diagnoseTexts, filesOfCase } from '../../support/troubleCases';
+import { skipOnWindows } from '../../support/windows';
 
 const line = (level: string, msg: string, fields: object = {}) =>
   JSON.stringify({ level, ts: '2026-12-26T12:00:00Z', msg, ...fields });
@@ -82,9 +82,7 @@ describe('the diagnosis of hostile logs', () => {
   });
 
   it('prints commands in which no name or path of the diagnostic data runs', async function () {
-    if (process.platform === 'win32') {
-      skip(this, 'the commands are for a POSIX shell');
-    }
+    skipOnWindows(this, 'the commands are for a POSIX shell');
     for (const name of ['case-32', 'case-14', 'case-40', 'case-46', 'case-49', 'case-13']) {
       const files = Object.entries(await filesOfCase(name));
       const hostile = (text: string) =>

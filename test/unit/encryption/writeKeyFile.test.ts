@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeKeyFile } from '../../../src/vscode/encryption/keyRollout/writeKeyFile';
-import { skip } from '../../support/skip';
+import { skipOnWindows } from '../../support/windows';
 
 describe('a file with keys', () => {
   let directory: string;
@@ -13,9 +13,7 @@ describe('a file with keys', () => {
   afterEach(() => rm(directory, { recursive: true, force: true }));
 
   it('is for its owner alone', async function () {
-    if (process.platform === 'win32') {
-      skip(this, 'Windows has no file modes');
-    }
+    skipOnWindows(this, 'Windows has no file modes');
     const file = join(directory, 'fresh');
     assert.equal(await writeKeyFile(file, 'keys'), true);
     const { mode, size } = await stat(file);

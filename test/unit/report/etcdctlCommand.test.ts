@@ -4,7 +4,7 @@ import { shellWord } from '../../../src/core/base/shellWord';
 import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
 import { runInPowerShell } from '../../support/powerShell';
 import { seededRandom } from '../../support/seededRandom';
-import { skip } from '../../support/skip';
+import { skipOnWindows } from '../../support/windows';
 
 const parts = [..."'’‛“&|<>^$`\\!%;() a-{ö"];
 const random = seededRandom(35);
@@ -14,9 +14,7 @@ const hostile = Array.from({ length: 3000 }, () =>
 
 describe('words in the commands of reports', () => {
   it('reach a program as they are from a POSIX shell', function () {
-    if (process.platform === 'win32') {
-      skip(this, 'Windows has no POSIX shell');
-    }
+    skipOnWindows(this, 'Windows has no POSIX shell');
     const script = hostile.map(text => `printf '%s\\n' ${shellWord(text)}`).join('\n');
     assert.deepEqual(execFileSync('sh', { input: script, encoding: 'utf8' }).split('\n').slice(0, -1), hostile);
   });

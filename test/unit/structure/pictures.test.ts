@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 describe('the documentation', () => {
   const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
   const inDocs = (suffix: string) =>
-    readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' }).filter(name =>
-      name.endsWith(suffix),
-    );
+    readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' })
+      .filter(name => name.endsWith(suffix))
+      .map(name => name.replaceAll(sep, '/'));
 
   it('shows every picture in docs/, and no other', () => {
     const shown = new Set([...read('docs/views.md').matchAll(/\((pictures\/[\w-]+\.png)\)/g)].map(([, name]) => name));

@@ -7,6 +7,7 @@ import { basename, join } from 'node:path';
 import { noteProcess } from '../../../../src/core/base/folderProcess';
 import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownNames';
 import { skip } from '../../../support/skip';
+import { skipOnWindows } from '../../../support/windows';
 
 describe('folders that name their process', () => {
   let parent: string;
@@ -31,9 +32,7 @@ describe('folders that name their process', () => {
   });
 
   it('are deleted after the host name has changed, and after a restart of the machine', async function () {
-    if (process.platform === 'win32') {
-      skip(this, 'the host name of Windows does not follow the network');
-    }
+    skipOnWindows(this, 'the host name of Windows does not follow the network');
     const own = basename(await makeOwnFolder(parent));
     const ended = own.replace(`-${process.pid}.`, `-${2 ** 22 + 1}.`);
     await mkdir(join(parent, ended.replace(/^\w+/, '00000000')));

@@ -12,6 +12,7 @@ import { unpackSnapshot } from '../../../../src/sources/files/unpackSnapshot';
 import { readTlsFiles } from '../../../../src/sources/openConnection';
 import { findConfigurations } from '../../../../src/vscode/shared/atRest/foundConfigurations';
 import { skip } from '../../../support/skip';
+import { skipOnWindows } from '../../../support/windows';
 
 describe('regular files', () => {
   let directory: string;
@@ -56,9 +57,7 @@ describe('regular files', () => {
   });
 
   it('are no named pipes, which would keep all file access of the process waiting', async function () {
-    if (process.platform === 'win32') {
-      skip(this, 'Windows has no pipes among its files');
-    }
+    skipOnWindows(this, 'Windows has no pipes among its files');
     const pipe = join(directory, 'pipe');
     const manifest = join(directory, 'etc/kubernetes/manifests/kube-apiserver.yaml');
     await mkdir(dirname(manifest), { recursive: true });

@@ -15,6 +15,7 @@ import { encryptAtRest, sealAtRest } from '../../../../src/core/encryption/sealA
 import { type KmsPlugin, openKmsPlugin } from '../../../../src/core/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../../support/kmsPlugin';
 import { MemoryReader } from '../../../support/memoryReader';
+import { noUnixSockets, skipOnWindows } from '../../../support/windows';
 
 const seed = bytesFromText('a seed that is 32 bytes long, yes');
 const key = bytesFromText('/registry/secrets/shop/card');
@@ -24,6 +25,9 @@ describe('a KMS v2 plugin', () => {
   let server: TestKmsPlugin;
   let plugin: KmsPlugin;
 
+  before(function () {
+    skipOnWindows(this, noUnixSockets);
+  });
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'etcdscope-kms-'));
     server = await startKmsPlugin(join(directory, 'kms.sock'));

@@ -6,6 +6,7 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { exportFolder } from '../../../../src/core/inspection/exportFolder';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
+import { privateFileMode } from '../../../support/windows';
 
 describe('exporting keys as files', () => {
   let parent: string;
@@ -44,7 +45,7 @@ describe('exporting keys as files', () => {
     assert.equal(files.length, keys.length);
     assert.deepEqual(await readdir(parent), ['keys']);
     assert.ok(files.includes('a') && files.includes(join('a%1%', 'b')), files.join('\n'));
-    assert.equal((await stat(join(folder, 'a'))).mode & 0o777, process.platform === 'win32' ? 0o666 : 0o600);
+    assert.equal((await stat(join(folder, 'a'))).mode & 0o777, privateFileMode);
     await assert.rejects(exportFolder(reader, folder), { code: 'EEXIST' });
   });
 
