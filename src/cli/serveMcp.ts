@@ -141,10 +141,7 @@ async function createHost(
       );
       const isOwn = own.includes(configuration);
       const user = isOwn && configuration.username ? [`--user=${shellWord(configuration.username)}`] : [];
-      return [
-        `node ${shellWord(process.argv[1] ?? '')}`,
-        [...sourceWords(configuration, !isOwn), ...flags, ...user].join(' '),
-      ];
+      return [ownCommand(), [...sourceWords(configuration, !isOwn), ...flags, ...user].join(' ')];
     },
   };
 }
@@ -211,4 +208,10 @@ function remembered<T>(
   results.set(id, result);
   result.catch(() => results.delete(id));
   return result;
+}
+
+/** Returns the words that start this program. The executable contains Node.js, so the machine can be without it. */
+function ownCommand(): string {
+  const isExecutable = process.getBuiltinModule?.('node:sea')?.isSea();
+  return isExecutable ? shellWord(process.execPath) : `node ${shellWord(process.argv[1] ?? '')}`;
 }

@@ -2,13 +2,13 @@
 
 import { type ChildProcess, execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { constants } from 'node:fs';
 import { rm, symlink } from 'node:fs/promises';
-import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../core/base/errors';
+import { findProgram, foldersOnPath } from '../../core/base/findProgram';
 import { noteProcess } from '../../core/base/folderProcess';
 import { canAccess, fullPath } from '../../core/base/regularFile';
 import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
@@ -42,7 +42,7 @@ export async function findEtcdPrograms(): Promise<EtcdPrograms | string> {
     return l10n.t('A local member requires Unix sockets, so that no other user can reach it. On Windows, use WSL.');
   }
   const missing = l10n.t('etcd and etcdutl were not found. Install them in a folder on the PATH.');
-  const folders = (process.env.PATH ?? '').split(delimiter).filter(isAbsolute);
+  const folders = foldersOnPath();
   const etcd = await findProgram(['etcd'], folders);
   const answer =
     etcd &&
@@ -57,15 +57,6 @@ export async function findEtcdPrograms(): Promise<EtcdPrograms | string> {
     ...folders,
   ]);
   return restorer ? { etcd, restorer, release } : missing;
-}
-
-async function findProgram(names: readonly string[], folders: readonly string[]): Promise<string | undefined> {
-  for (const path of folders.flatMap(folder => names.map(name => join(folder, name)))) {
-    if (await canAccess(path, constants.X_OK)) {
-      return path;
-    }
-  }
-  return undefined;
 }
 
 /** A variable could make the member listen on a port, or use the log of a real member. */

@@ -47,14 +47,15 @@ async function usualFiles(): Promise<readonly string[]> {
     ...editors.map(editor => join(folder, editor, 'User')),
     join(homedir(), '.local/share/code-server/User'),
   ];
-  const profiles = await Promise.all(
-    users.map(async user => {
-      const names = await readdir(join(user, 'profiles')).catch(() => []);
-      return names.slice(0, maxProfiles).map(name => join(user, 'profiles', name));
-    }),
-  );
+  const profiles = await Promise.all(users.map(listProfiles));
   const remote = servers.map(server => join(homedir(), server, 'data/Machine'));
   return [...users, ...remote, ...profiles.flat()].map(each => join(each, 'settings.json'));
+}
+
+/** Returns the folders of the profiles in an editor's folder `User`, which itself is the default profile. */
+export async function listProfiles(user: string): Promise<readonly string[]> {
+  const names = await readdir(join(user, 'profiles')).catch(() => []);
+  return names.slice(0, maxProfiles).map(name => join(user, 'profiles', name));
 }
 
 function findConfigurationFolder(): string {

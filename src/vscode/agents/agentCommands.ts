@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { applyEdits, modify, type ParseError, parse } from 'jsonc-parser';
 import * as vscode from 'vscode';
 import { agentsMayUse } from '../../agents/agentAccess';
 import { type AgentHost, callTool } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
+import { findProgram, foldersOnPath } from '../../core/base/findProgram';
 import { isRecord } from '../../core/base/isRecord';
 import { shellWord } from '../../core/base/shellWord';
 import { readKey } from '../../core/keyspace/readKey';
@@ -26,7 +26,8 @@ import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { givenTarget } from '../shared/targets/commandTarget';
 import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
-import { etcdctlForKey, type KeyCommand, shellOf } from './etcdctlForKey';
+import { etcdctlForKey, type KeyCommand, shellOf, withoutPathConversion } from './etcdctlForKey';
+import { findSettingsFile } from './findSettingsFile';
 
 export interface AgentServices extends Services {
   /** The storage folder of the extension, whose path does not change with an update. */
@@ -80,22 +81,14 @@ function isForAgents(configuration: ConnectionConfiguration): boolean {
   );
 }
 
-/** Returns the path of this window's user settings. The command line cannot find them for every profile and editor. */
-function settingsFile({ storageUri }: AgentServices): string | undefined {
-  const user = join(storageUri.fsPath, '../..');
-  return (vscode.env.remoteName ? [join(user, '../Machine'), user] : [user])
-    .map(folder => join(folder, 'settings.json'))
-    .find(existsSync);
-}
-
 async function commandFor(
   services: AgentServices,
   configuration: ConnectionConfiguration,
 ): Promise<readonly [string, string]> {
   const launcher = await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath);
-  const file = configuration.file ? undefined : settingsFile(services);
+  const file = configuration.file ? undefined : await findSettingsFile(services.storageUri.fsPath);
   const options = [...sourceWords(configuration, true), ...(file ? [`--settings=${shellWord(file)}`] : [])];
-  return [`node ${shellWord(launcher)}`, options.join(' ')];
+  return [`${withoutPathConversion(shellOf(vscode.env.shell))}node ${shellWord(launcher)}`, options.join(' ')];
 }
 
 /** Copies a command of etcdscope or etcdctl for a key or a prefix. */
@@ -124,9 +117,24 @@ export async function copyAsCommand(services: AgentServices, row: unknown): Prom
     [...items, ...live, ...(configuration.file || past ? [] : await etcdctlItems(services, configuration, target))],
     { title: l10n.t('Copy as Command'), placeHolder: l10n.t('Choose what the command does') },
   );
-  if (chosen) {
-    await vscode.env.clipboard.writeText(chosen.command);
-    setStatusBarMessage(l10n.t('Command copied'), statusTime);
+  if (!chosen) {
+    return;
+  }
+  await vscode.env.clipboard.writeText(chosen.command);
+  setStatusBarMessage(l10n.t('Command copied'), statusTime);
+  if (chosen.command.startsWith(program)) {
+    await warnIfNodeIsMissing();
+  }
+}
+
+/** The runtime of the editor cannot replace Node.js here: its path changes with updates, and on Windows it has no console. */
+async function warnIfNodeIsMissing(): Promise<void> {
+  if ((await findProgram(['node', 'node.exe'], foldersOnPath())) === undefined) {
+    void showWarningMessage(
+      l10n.t(
+        'The command requires Node.js 20 or newer, which is not on the PATH. Install it, or replace node and the path after it with the etcdscope executable.',
+      ),
+    );
   }
 }
 
@@ -188,7 +196,7 @@ export async function addToAgents(services: AgentServices): Promise<void> {
     return;
   }
   const configuration = 'each' in chosen ? chosen.each : undefined;
-  const file = settingsFile(services);
+  const file = await findSettingsFile(services.storageUri.fsPath);
   const args = [
     await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath),
     'mcp',
@@ -223,6 +231,7 @@ export async function addToAgents(services: AgentServices): Promise<void> {
     others.join(', '),
   );
   void showInformationMessage(others.length > 0 ? `${advice} ${omitted}` : advice);
+  await warnIfNodeIsMissing();
 }
 
 async function configurationDocument(): Promise<vscode.TextDocument> {

@@ -35,6 +35,18 @@ export function shellOf(path: string): Shell {
   return ['sh', 'dash', 'ash', 'ksh', 'fish'].includes(name) ? 'posix' : 'other';
 }
 
+function isPosix(shell: Shell): boolean {
+  return shell === 'bash' || shell === 'posix';
+}
+
+/**
+ * Returns what must come before a command with a key. On Windows, POSIX shells replace an argument like `/registry` with a path
+ * (msys2.org, "Filesystem Paths").
+ */
+export function withoutPathConversion(shell: Shell, isWindows = process.platform === 'win32'): string {
+  return isWindows && isPosix(shell) ? "MSYS2_ARG_CONV_EXCL='*' " : '';
+}
+
 /** Returns a command for a shell. Undefined if none is certain to do exactly this. */
 export function etcdctlForKey(
   command: KeyCommand,
@@ -43,9 +55,8 @@ export function etcdctlForKey(
   isWindows = process.platform === 'win32',
 ): string | undefined {
   const { verb, key, value } = command;
-  const hasPrintf = shell === 'bash' || shell === 'posix';
-  // On Windows, such shells replace an argument like `/registry` with a path (msys2.org, "Filesystem Paths").
-  const etcdctl = `${isWindows && hasPrintf ? "MSYS2_ARG_CONV_EXCL='*' " : ''}${etcdctlStart(connection)}`;
+  const hasPrintf = isPosix(shell);
+  const etcdctl = `${withoutPathConversion(shell, isWindows)}${etcdctlStart(connection)}`;
   const words = argumentsOf(command, shell);
   const isFromFile = verb === 'put' && !value;
   if (words !== undefined && !isFromFile) {

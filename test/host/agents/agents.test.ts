@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { exec } from 'node:child_process';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
-import { settings } from '../../../src/manifest/ids';
+import { extensionId, settings } from '../../../src/manifest/ids';
+import { findSettingsFile } from '../../../src/vscode/agents/findSettingsFile';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 
@@ -50,8 +54,32 @@ describe('agents and the command line', function () {
     await cluster.put("/it's $HOME", 'a b');
     const target = { connectionId: 'writable', key: bytesFromText("/it's $HOME") };
     await acceptUntilEnd(vscode.commands.executeCommand(commands.copyAsCommand, target));
-    const { stdout } = await promisify(exec)(await vscode.env.clipboard.readText());
+    const { stdout } = await promisify(exec)(await vscode.env.clipboard.readText(), { shell: vscode.env.shell });
     assert.equal(stdout, 'a b\n');
+  });
+
+  it('names the settings of the profile that has the connections of the window', async () => {
+    const user = join(await mkdtemp(join(tmpdir(), 'etcdscope-profiles-')), 'User');
+    const connections = vscode.workspace.getConfiguration(settings.section).get(settings.connections);
+    const storage = join(user, 'globalStorage', extensionId);
+    async function writeSettings(folder: string, entries: unknown, access = {}): Promise<string> {
+      const path = join(user, folder, 'settings.json');
+      await mkdir(dirname(path), { recursive: true });
+      await writeFile(
+        path,
+        JSON.stringify({ 'etcdscope.connections': entries, 'etcdscope.agents.connections': access }),
+      );
+      return path;
+    }
+    try {
+      await writeSettings('.', [{ id: 'writable', name: 'A different one', endpoints: ['http://127.0.0.1:1'] }]);
+      assert.equal(await findSettingsFile(storage), undefined);
+      await writeSettings('profiles/a', connections, { writable: true });
+      const own = await writeSettings('profiles/b', connections);
+      assert.equal(await findSettingsFile(storage), own);
+    } finally {
+      await rm(dirname(user), { recursive: true });
+    }
   });
 
   it('prepares the entry of the MCP server as a document that the user saves', async () => {
