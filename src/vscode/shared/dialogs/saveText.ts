@@ -6,6 +6,7 @@ import { shortened } from '../../../report/messageText';
 import { notWrittenSentence } from '../../../report/notWrittenSentence';
 import { showInformationMessage } from './dialogs';
 import { showFileDialog } from './fileDialog';
+import { openInBrowser } from './openInBrowser';
 
 export interface SaveQuestion {
   readonly title: string;
@@ -86,6 +87,6 @@ export async function saveText(question: SaveQuestion, makeText: () => string | 
 async function offerBrowser(uri: vscode.Uri): Promise<void> {
   const open = l10n.t('Open in Browser');
   if ((await showInformationMessage(l10n.t('Saved {0}.', shortened(uri.fsPath)), open)) === open) {
-    await vscode.env.openExternal(uri);
+    await openInBrowser(uri);
   }
 }
