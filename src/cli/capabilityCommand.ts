@@ -27,6 +27,7 @@ import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
+import { refuseConvertedArguments } from './convertedArguments';
 import { areDataDirectories, collectDiagnostics, openNamedNodes } from './diagnostics';
 import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
@@ -151,6 +152,7 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
       ...given,
       ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])),
     };
+    refuseConvertedArguments(input.fields, values);
     const { wal = [], snapshot = [] } = hasBoth ? session.options : {};
     const files = [...args.slice(positional.length), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
