@@ -1,3 +1,4 @@
+import { usesPowerShell } from '../core/base/localShell';
 import { shellWord } from '../core/base/shellWord';
 import type { ConnectionConfiguration } from './connectionConfiguration';
 
@@ -23,7 +24,8 @@ export function etcdctlCommand(
   endpoints: readonly string[] = connection.endpoints,
 ): string {
   const [reach, ask] = [etcdctlStart({ ...connection, endpoints }), args.map(shellWord).join(' ')];
-  return reach.length + ask.length < maxLineLength ? `${reach} ${ask}` : `${reach} \\\n  ${ask}`;
+  // In PowerShell, a backslash does not continue a line.
+  return reach.length + ask.length < maxLineLength || usesPowerShell() ? `${reach} ${ask}` : `${reach} \\\n  ${ask}`;
 }
 
 /** Returns the beginning of each etcdctl command for a connection: the program, and how it reaches the cluster. */

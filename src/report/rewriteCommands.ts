@@ -1,3 +1,4 @@
+import { keepingBytes, usesPowerShell } from '../core/base/localShell';
 import { internalRecords, isResourceName } from '../core/kubernetes/registryObjects';
 
 /**
@@ -5,8 +6,11 @@ import { internalRecords, isResourceName } from '../core/kubernetes/registryObje
  * in the API version that it prefers (kubernetes.io, "Encrypting Confidential Data at Rest"). None for names that no API server has: they come from a key that somebody else wrote.
  */
 export function rewriteCommands(resource: string | undefined): readonly string[] {
-  // Not `-f -`: Windows PowerShell would replace all letters that are not ASCII in the objects. It has no /dev/stdin, so that kubectl fails.
-  return resource !== undefined && isResourceName(resource) && !internalRecords.has(resource)
-    ? [`kubectl get ${resource} --all-namespaces -o json | kubectl replace -f /dev/stdin`]
-    : [];
+  if (resource === undefined || !isResourceName(resource) || internalRecords.has(resource)) {
+    return [];
+  }
+  // Windows PowerShell would replace all letters that are not ASCII in the objects. If the POSIX form is pasted there, kubectl fails
+  // instead, because Windows has no /dev/stdin.
+  const input = usesPowerShell() ? '-' : '/dev/stdin';
+  return [keepingBytes(`kubectl get ${resource} --all-namespaces -o json | kubectl replace -f ${input}`)];
 }

@@ -1,4 +1,5 @@
 /** Commands of kubectl for objects whose names come from a cluster. They run nothing else, whatever the names are. */
+import { keepingBytes, usesPowerShell } from '../base/localShell';
 import { isResourceName, type ObjectKey, objectOfKey } from './registryObjects';
 import { type RegistryKey, resourceNameOf } from './registryPath';
 
@@ -73,13 +74,16 @@ export function listCommand(keys: readonly Uint8Array[], namespace: string): str
  */
 export function finalizeCommand(key: Uint8Array, finalizer?: 'kubernetes'): string | undefined {
   const { what, name = '' } = namedByKubectl(key) ?? {};
-  // Without double quotes, which Windows PowerShell would remove.
-  const filter = finalizer
-    ? `--arg finalizer ${finalizer} '.spec.finalizers = [$finalizer]'`
-    : "'.spec.finalizers = []'";
-  return what === 'namespace' && isPlainName(name)
-    ? `kubectl get namespace ${name} -o json | jq ${filter} | kubectl replace --raw /api/v1/namespaces/${name}/finalize -f -`
-    : undefined;
+  if (what !== 'namespace' || !isPlainName(name)) {
+    return undefined;
+  }
+  const list = finalizer ? '[$finalizer]' : '[]';
+  // cmd would pass single quotes on to jq.
+  const filter = usesPowerShell() ? `.spec.finalizers=${list}` : `'.spec.finalizers = ${list}'`;
+  const jq = finalizer ? `jq --arg finalizer ${finalizer} ${filter}` : `jq ${filter}`;
+  return keepingBytes(
+    `kubectl get namespace ${name} -o json | ${jq} | kubectl replace --raw /api/v1/namespaces/${name}/finalize -f -`,
+  );
 }
 
 /** Returns the command that reserves a released volume for a new claim with the name of its former one. Undefined if its name does not fit. */

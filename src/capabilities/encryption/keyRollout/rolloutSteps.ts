@@ -1,6 +1,7 @@
 /** The steps of rolling out an EncryptionConfiguration, in the order of kubernetes.io, "Encrypting Confidential Data at Rest". */
 
 import * as l10n from '@vscode/l10n';
+import { usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellWord';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { RolloutStage } from '../../../core/encryption/rollout/rolloutStage';
@@ -272,9 +273,10 @@ function loadedText({ hash }: RolloutFile): string {
 
 function loadedCommands({ servers }: RolloutFacts): readonly string[] {
   const addresses = servers.length > 0 ? servers.map(urlOf) : ['https://API-SERVER:6443'];
+  const grep = usesPowerShell() ? 'Select-String' : 'grep';
   return addresses.map(
     address =>
-      `kubectl --server=${shellWord(address)} get --raw /metrics | grep encryption_config_controller_last_config_info`,
+      `kubectl --server=${shellWord(address)} get --raw /metrics | ${grep} encryption_config_controller_last_config_info`,
   );
 }
 
@@ -282,7 +284,9 @@ function checkCommand(server: string): string {
   const name = shellWord(`${checkSecretName}${checkName(server)}`);
   // A different server might not be able to read it, and then could not delete it.
   const kubectl = `kubectl --server=${shellWord(urlOf(server))} --namespace=default`;
-  return `${kubectl} create secret generic ${name} && ${kubectl} delete secret ${name}`;
+  const create = `${kubectl} create secret generic ${name}`;
+  const remove = `${kubectl} delete secret ${name}`;
+  return usesPowerShell() ? `${create}; if ($?) { ${remove} }` : `${create} && ${remove}`;
 }
 
 /** Returns an address as it can be in the name of an object. */

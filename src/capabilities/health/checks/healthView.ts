@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorCode } from '../../../core/base/errors';
+import { usesPowerShell } from '../../../core/base/localShell';
 import { spaceUses } from '../../../core/health/checks/checkTools';
 import { type HealthFacts, notAsked } from '../../../core/health/healthFacts';
 import type {
@@ -11,6 +12,7 @@ import type {
   Limit,
   MemberFinding,
 } from '../../../core/health/healthReport';
+import { wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -181,6 +183,7 @@ function clusterOf(result: HealthResult): Cluster {
     statusOf: id => result.report.checks.find(check => check.id === id)?.status ?? 'unknown',
     hasKubernetes: storesKubernetes(result),
     asksForPassword: configuration.username !== undefined,
+    isForPowerShell: usesPowerShell() && wayText(configuration) === undefined,
     ...(leader !== undefined && { leader }),
   };
 }

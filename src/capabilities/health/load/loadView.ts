@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { usesPowerShell } from '../../../core/base/localShell';
 import type { Problem } from '../../../core/health/healthFacts';
 import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/members/measureLoad';
 import { buildTable } from '../../../report/buildTable';
@@ -168,9 +169,18 @@ export function loadReport(load: Load): ReportView {
             'In Kubernetes, the client is an API server. Its metrics name the resources that are listed, and its audit log names who sends the requests.',
           ),
         ].map(prose),
-        commands: [`kubectl get --raw /metrics | grep '^apiserver_request_total.*verb="LIST"' | sort -g -k2 | tail`],
+        commands: [listRequestsCommand()],
       },
     ],
     actions: [],
   };
+}
+
+/** Returns the command that prints the most frequent LIST requests of an API server. */
+function listRequestsCommand(): string {
+  const pattern = `'^apiserver_request_total.*verb="LIST"'`;
+  const filter = usesPowerShell()
+    ? `Select-String ${pattern} | Sort-Object { [double]($_.Line -split ' ')[-1] } | Select-Object -Last 10`
+    : `grep ${pattern} | sort -g -k2 | tail`;
+  return `kubectl get --raw /metrics | ${filter}`;
 }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { batchesOf } from '../../../core/base/collections';
+import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellWord';
 import type { CustomResourceVersions } from '../../../core/inspection/versions/storedVersions';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
@@ -190,20 +191,19 @@ function migrationCommands(resource: string, current: string | undefined): reado
     return rewrite;
   }
   const [plural = '', ...group] = resource.split('.');
-  return [
-    [
-      "kubectl create -f - <<'EOF'",
-      'apiVersion: storagemigration.k8s.io/v1',
-      'kind: StorageVersionMigration',
-      'metadata:',
-      `  generateName: ${plural}-`,
-      'spec:',
-      '  resource:',
-      ...(group.length > 0 ? [`    group: ${group.join('.')}`] : []),
-      `    resource: ${plural}`,
-      'EOF',
-    ].join('\n'),
+  const lines = [
+    'apiVersion: storagemigration.k8s.io/v1',
+    'kind: StorageVersionMigration',
+    'metadata:',
+    `  generateName: ${plural}-`,
+    'spec:',
+    '  resource:',
+    ...(group.length > 0 ? [`    group: ${group.join('.')}`] : []),
+    `    resource: ${plural}`,
   ];
+  return usesPowerShell()
+    ? [`${lines.map(line => `'${line}'`).join(', ')} | kubectl create -f -`]
+    : [["kubectl create -f - <<'EOF'", ...lines, 'EOF'].join('\n')];
 }
 
 /**
@@ -217,6 +217,6 @@ function deleteCommands({ resource, apiVersion, keys, count }: Removed): readonl
   const type = `${plural}.${version}.${group}`;
   const deletion = objectCommands({ keys, count }, 'delete', () => type);
   return deletion !== undefined && group === rest.join('.') && /^v\d+(alpha\d+|beta\d+)?$/.test(version)
-    ? [`kubectl get ${type} --all-namespaces -o yaml > ${plural}-${version}.yaml`, deletion]
+    ? [keepingBytes(`kubectl get ${type} --all-namespaces -o yaml > ${plural}-${version}.yaml`), deletion]
     : [];
 }

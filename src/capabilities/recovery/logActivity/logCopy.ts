@@ -2,6 +2,7 @@
 
 import { bytesFromText } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
+import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellWord';
 import type { EtcdReader } from '../../../core/etcd';
 import { collectMembers } from '../../../core/health/members/collectMembers';
@@ -46,20 +47,26 @@ export async function describeLogCopy(store: EtcdReader, options: CallOptions = 
  * The images of etcd have no `tar`, so the command runs on the host. `tar` ends with code 1 if etcd writes in the meantime, which does no
  * harm.
  */
-function copyCommand(
+export function copyCommand(
   distribution: DistributionId | undefined,
   member: string | undefined,
   host: string | undefined,
 ): string {
   // k3s and RKE2 add a suffix to the name of the node.
   const node = isRancher(distribution) ? member?.replace(/-[0-9a-f]{8}$/, '') : member;
-  const pack = `tar -C ${distribution ? distributions[distribution].dataDirectory : 'DATA_DIRECTORY'} -cz --exclude='*.tmp' member/snap member/wal`;
+  const directory = distribution ? distributions[distribution].dataDirectory : 'DATA_DIRECTORY';
+  const pack = (excluded: string) => `tar -C ${directory} -cz --exclude=${excluded} member/snap member/wal`;
   // Anything else could be an option of ssh. The names of members are free text, and `default` is that of a member without one.
   const target = node !== undefined && node !== 'default' && /^[a-z0-9][a-z0-9.-]*$/i.test(node) ? node : 'NODE';
-  if (host !== undefined) {
-    return `ssh ${shellWord(`ssh://${host}`)} "sudo ${pack}" > member.tgz`;
+  if (host === undefined && distribution === 'openshift') {
+    // No shell on the node removes the quotes that cmd passes on.
+    const excluded = usesPowerShell() ? '*.tmp' : "'*.tmp'";
+    return keepingBytes(`oc debug node/${target} -- chroot /host ${pack(excluded)} > member.tgz`);
   }
-  return distribution === 'openshift'
-    ? `oc debug node/${target} -- chroot /host ${pack} > member.tgz`
-    : `ssh ${target} "sudo ${pack}" > member.tgz`;
+  const destination = host === undefined ? target : `ssh://${host}`;
+  const remote = `sudo ${pack("'*.tmp'")}`;
+  // ssh joins its arguments, so cmd needs no quotes. Neither does the host, whose grammar has nothing that cmd interprets.
+  return usesPowerShell()
+    ? keepingBytes(`ssh ${destination} ${remote} > member.tgz`)
+    : `ssh ${shellWord(destination)} "${remote}" > member.tgz`;
 }

@@ -52,6 +52,8 @@ export interface Cluster {
   readonly leader?: string;
   /** True if etcdctl asks for a password. */
   readonly asksForPassword: boolean;
+  /** True if etcdctl runs in PowerShell. Behind a tunnel, it runs on a node instead. */
+  readonly isForPowerShell: boolean;
 }
 
 /** A detail of a check. All of it can be text from the cluster. */

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { usesPowerShell } from '../../../../core/base/localShell';
 import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { counted, undecodableText } from '../../../../report/foundObjects';
 import {
@@ -191,9 +192,7 @@ export const kubernetesTexts: TextsOf<
       text: l10n.t(
         'Check who writes them. A large cluster can store them in a separate etcd, with `--etcd-servers-overrides=/events#…` of the API server.',
       ),
-      commands: [
-        'kubectl get events --all-namespaces --no-headers -o custom-columns=REASON:.reason,KIND:.involvedObject.kind | sort | uniq -c | sort -rn | head -n 20',
-      ],
+      commands: [countEventsCommand()],
     }),
   },
   largestResource: {
@@ -258,4 +257,12 @@ function blockedItems(
 
 function leftoversAdvice(): Advice {
   return { text: l10n.t('**Find Leftovers** has the steps for each of them.'), remedies: ['findLeftovers'] };
+}
+
+/** Returns the command that prints the most frequent kinds of Events. */
+function countEventsCommand(): string {
+  const count = usesPowerShell()
+    ? 'Group-Object | Sort-Object Count -Descending | Select-Object Count, Name -First 20'
+    : 'sort | uniq -c | sort -rn | head -n 20';
+  return `kubectl get events --all-namespaces --no-headers -o custom-columns=REASON:.reason,KIND:.involvedObject.kind | ${count}`;
 }

@@ -206,19 +206,27 @@ function spaceItems(largest: readonly SpaceUse[] = []): readonly CheckItem[] {
  * Returns commands that compact to the revision that is current when they run. An older revision would keep everything that was
  * deleted since then. See etcd's documentation, "Maintenance: Space quota".
  */
-function compact({ etcdctl, members, leader, asksForPassword }: Cluster): readonly string[] {
+function compact({ etcdctl, members, leader, asksForPassword, isForPowerShell }: Cluster): readonly string[] {
   const member = members.find(({ memberId }) => memberId === leader) ?? members[0];
   if (member === undefined) {
     return [];
   }
-  const status = [
-    etcdctl(['endpoint', 'status', '-w', 'json'], member.endpoint),
+  const status = etcdctl(['endpoint', 'status', '-w', 'json'], member.endpoint);
+  const compaction = etcdctl([patient, 'compact', '--physical']);
+  if (isForPowerShell) {
+    // PowerShell cannot show a password prompt that goes into a pipe.
+    return asksForPassword
+      ? [status, `${compaction} REVISION`]
+      : [`$revision = (${status} | ConvertFrom-Json).Status.header.revision`, `${compaction} $revision`];
+  }
+  const revision = [
+    status,
     // etcdctl writes its password prompt to stdout, which is piped here. `tee` shows it to the user.
     ...(asksForPassword ? ['tee /dev/stderr'] : []),
     `grep -o '"revision":[0-9]*'`,
     `grep -o '[0-9]*$'`,
   ].join(' | ');
-  return [`revision=$(${status})`, `${etcdctl([patient, 'compact', '--physical'])} "$revision"`];
+  return [`revision=$(${revision})`, `${compaction} "$revision"`];
 }
 
 /** Returns the size of the largest value, and how many values were read to find it. */

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { copyCommand } from '../../../src/capabilities/recovery/logActivity/logCopy';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { finalizeCommand } from '../../../src/core/kubernetes/kubectlCommands';
+import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
+import { rewriteCommands } from '../../../src/report/rewriteCommands';
+import { runInPowerShell } from '../../support/powerShell';
+import { printedOnWindows } from '../../support/windows';
+
+describe('a command that is printed on Windows', () => {
+  /** Fails if PowerShell itself would redirect anything. */
+  function passedToCmd(print: () => string | undefined): string | undefined {
+    const [program, option, command, ...rest] = runInPowerShell(printedOnWindows(print) ?? '').arguments;
+    assert.deepEqual([program, option, rest], ['cmd', '/c', []]);
+    return command;
+  }
+
+  it('copies the log of a member without converting it', () => {
+    assert.equal(
+      passedToCmd(() => copyCommand('kubeadm', 'cp1', 'me@[::1]:22')),
+      "ssh ssh://me@[::1]:22 sudo tar -C /var/lib/etcd -cz --exclude='*.tmp' member/snap member/wal > member.tgz",
+    );
+    assert.equal(
+      passedToCmd(() => copyCommand('openshift', 'cp1', undefined)),
+      'oc debug node/cp1 -- chroot /host tar -C /var/lib/etcd -cz --exclude=*.tmp member/snap member/wal > member.tgz',
+    );
+  });
+
+  it('passes objects from one kubectl to the next without converting them', () => {
+    assert.equal(
+      passedToCmd(() => rewriteCommands('secrets')[0]),
+      'kubectl get secrets --all-namespaces -o json | kubectl replace -f -',
+    );
+    assert.match(
+      printedOnWindows(() => finalizeCommand(bytesFromText('/registry/namespaces/shop'), 'kubernetes')) ?? '',
+      /^cmd \/c "kubectl .* \| jq --arg finalizer kubernetes \.spec\.finalizers=\[`\$finalizer\] \| kubectl .*"$/,
+    );
+  });
+
+  it('is on one line, however long it is', () => {
+    const endpoints = [`https://${'a'.repeat(100)}:2379`];
+    assert.deepEqual(runInPowerShell(printedOnWindows(() => etcdctlCommand(['defrag'], { endpoints }))).arguments, [
+      'etcdctl',
+      `--endpoints=${endpoints}`,
+      'defrag',
+    ]);
+  });
+});
