@@ -43,8 +43,8 @@ const compressedSqlite = {
 };
 
 /**
- * Returns a module that exports each value of VS Code's API. The bundle keeps only those that are used, unless a file uses
- * `vscode` as a whole, as in `const { window } = vscode`.
+ * Returns a module that exports each value of VS Code's API. The bundle keeps only those that are used, unless a file
+ * uses `vscode` as a whole, as in `const { window } = vscode`.
  */
 function vscodeExports() {
   const declarations = readFileSync(join(root, 'node_modules/@types/vscode/index.d.ts'), 'utf8');

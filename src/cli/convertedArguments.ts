@@ -3,8 +3,8 @@ import { shortened } from '../report/messageText';
 import { UsageError } from './terminal';
 
 /**
- * Refuses keys and values that Git Bash has taken for paths: it passes `/app` as `C:/Program Files/Git/app`, and `/t/a` as `T:/a`
- * (msys2.org, "Filesystem Paths").
+ * Refuses keys and values that Git Bash has taken for paths: it passes `/app` as `C:/Program Files/Git/app`, and `/t/a`
+ * as `T:/a` (msys2.org, "Filesystem Paths").
  * @param values The input, by the names of its fields.
  * @throws UsageError.
  */

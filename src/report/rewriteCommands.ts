@@ -9,8 +9,8 @@ export function rewriteCommands(resource: string | undefined): readonly string[]
   if (resource === undefined || !isResourceName(resource) || internalRecords.has(resource)) {
     return [];
   }
-  // Windows PowerShell would replace all letters that are not ASCII in the objects. If the POSIX form is pasted there, kubectl fails
-  // instead, because Windows has no /dev/stdin.
+  // Windows PowerShell would replace all letters that are not ASCII in the objects. If the POSIX form is pasted there,
+  // kubectl fails instead, because Windows has no /dev/stdin.
   const input = usesPowerShell() ? '-' : '/dev/stdin';
   return [keepingBytes(`kubectl get ${resource} --all-namespaces -o json | kubectl replace -f ${input}`)];
 }

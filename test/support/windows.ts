@@ -2,7 +2,9 @@
 import type { Context } from 'mocha';
 import { skip } from './skip';
 
-/** The permissions of a file that only its owner can access. Windows reports these for each file that can be written. */
+/**
+ * The permissions of a file that only its owner can access. Windows reports these for each file that can be written.
+ */
 export const privateFileMode = process.platform === 'win32' ? 0o666 : 0o600;
 
 export const noUnixSockets = 'Node.js has no Unix sockets on Windows';

@@ -7,7 +7,10 @@ export function foldersOnPath(): readonly string[] {
   return (process.env.PATH ?? '').split(delimiter).filter(isAbsolute);
 }
 
-/** Returns the path of the first program that has one of the names and is in one of the folders; undefined if there is none. */
+/**
+ * Returns the path of the first program that has one of the names and is in one of the folders; undefined if there is
+ * none.
+ */
 export async function findProgram(names: readonly string[], folders: readonly string[]): Promise<string | undefined> {
   for (const path of folders.flatMap(folder => names.map(name => join(folder, name)))) {
     if (await canAccess(path, constants.X_OK)) {

@@ -1,4 +1,7 @@
-/** Recognizes what this machine has created in a home directory, which it can share with other machines and with containers. */
+/**
+ * Recognizes what this machine has created in a home directory, which it can share with other machines and with
+ * containers.
+ */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readlink } from 'node:fs/promises';
@@ -12,8 +15,8 @@ const maxWait = 5000;
 let systemId: Promise<string | undefined> | undefined;
 
 /**
- * Returns two marks of this machine, for the name of a file. One is made from its host name, which can change with the network. The other
- * is made from an id of the system, which can change with a restart.
+ * Returns two marks of this machine, for the name of a file. One is made from its host name, which can change with the
+ * network. The other is made from an id of the system, which can change with a restart.
  */
 export async function machineMarks(): Promise<string> {
   // Containers share the system and can share a host name, but each has its own process ids.

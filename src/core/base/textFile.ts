@@ -1,6 +1,6 @@
 /**
- * Reads the text files that users choose. Windows PowerShell writes UTF-16 with `>`, and UTF-8 with a byte order mark with
- * `-Encoding utf8` (about_Character_Encoding). Not for values of keys, which are stored byte for byte.
+ * Reads the text files that users choose. Windows PowerShell writes UTF-16 with `>`, and UTF-8 with a byte order mark
+ * with `-Encoding utf8` (about_Character_Encoding). Not for values of keys, which are stored byte for byte.
  */
 import { startsWithBytes } from './bytes';
 import { readRegularFile } from './regularFile';
@@ -24,8 +24,8 @@ export function findUtf16([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' 
 }
 
 /**
- * Returns a text as UTF-8 without a byte order mark. Bytes without a mark are returned unchanged, and so is malformed UTF-16: the
- * parser of the caller then refuses it.
+ * Returns a text as UTF-8 without a byte order mark. Bytes without a mark are returned unchanged, and so is malformed
+ * UTF-16: the parser of the caller then refuses it.
  */
 export function toUtf8(bytes: Buffer): Buffer {
   const encoding = findUtf16(bytes);

@@ -127,7 +127,10 @@ export async function copyAsCommand(services: AgentServices, row: unknown): Prom
   }
 }
 
-/** The runtime of the editor cannot replace Node.js here: its path changes with updates, and on Windows it has no console. */
+/**
+ * The runtime of the editor cannot replace Node.js here: its path changes with updates, and on Windows it has no
+ * console.
+ */
 async function warnIfNodeIsMissing(): Promise<void> {
   if ((await findProgram(['node', 'node.exe'], foldersOnPath())) === undefined) {
     void showWarningMessage(

@@ -40,8 +40,8 @@ function isPosix(shell: Shell): boolean {
 }
 
 /**
- * Returns what must come before a command with a key. On Windows, POSIX shells replace an argument like `/registry` with a path
- * (msys2.org, "Filesystem Paths").
+ * Returns what must come before a command with a key. On Windows, POSIX shells replace an argument like `/registry`
+ * with a path (msys2.org, "Filesystem Paths").
  */
 export function withoutPathConversion(shell: Shell, isWindows = process.platform === 'win32'): string {
   return isWindows && isPosix(shell) ? "MSYS2_ARG_CONV_EXCL='*' " : '';

@@ -6,8 +6,9 @@ import { parseConnections } from '../../sources/settings/parseConnections';
 import { listProfiles, readUserSettings } from '../../sources/settings/userSettings';
 
 /**
- * Returns the path of the settings that have the connections of this window, because the command line cannot find them for every
- * editor. VS Code does not name the profile of a window, so the content decides. Undefined if no file has the same connections.
+ * Returns the path of the settings that have the connections of this window, because the command line cannot find them
+ * for every editor. VS Code does not name the profile of a window, so the content decides. Undefined if no file has the
+ * same connections.
  * @param storage The global storage of the extension, which always is in the default profile.
  */
 export async function findSettingsFile(storage: string): Promise<string | undefined> {
@@ -21,7 +22,8 @@ export async function findSettingsFile(storage: string): Promise<string | undefi
     const path = join(folder, 'settings.json');
     const found = await readUserSettings(path).catch(() => undefined);
     if (isDeepStrictEqual(found?.connections, connections)) {
-      // A copy of a profile can differ only in what it allows agents. VS Code returns a proxy, which is equal to no object.
+      // A copy of a profile can differ only in what it allows agents. VS Code returns a proxy, which is equal to no
+      // object.
       if (JSON.stringify(found?.agentAccess ?? {}) === JSON.stringify(agentAccess)) {
         return path;
       }

@@ -15,7 +15,8 @@ export const usesDesktop = process.env.ETCDSCOPE_HOST === 'desktop';
 
 /** Runs the suites in the desktop VS Code. Returns the exit code they ended with. */
 export async function runInDesktop(run: HostRun): Promise<number> {
-  // VS Code listens on a socket in this folder. Its path can have 103 bytes on macOS, whose temporary folder takes half of them.
+  // VS Code listens on a socket in this folder. Its path can have 103 bytes on macOS, whose temporary folder takes half
+  // of them.
   const userData = await mkdtemp(join(process.platform === 'win32' ? tmpdir() : '/tmp', 'etcdscope-'));
   try {
     return await runTests({

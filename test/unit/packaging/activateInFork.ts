@@ -1,6 +1,6 @@
 /**
- * Activates the extension in a folder as some forks of VS Code do: only `require` can load it, and only `require` finds `vscode`.
- * Prints the commands that it registers, as JSON. Everything else in the API does nothing.
+ * Activates the extension in a folder as some forks of VS Code do: only `require` can load it, and only `require` finds
+ * `vscode`. Prints the commands that it registers, as JSON. Everything else in the API does nothing.
  *
  *   node activateInFork.js FOLDER
  */

@@ -65,7 +65,8 @@ export function copyCommand(
   }
   const destination = host === undefined ? target : `ssh://${host}`;
   const remote = `sudo ${pack("'*.tmp'")}`;
-  // ssh joins its arguments, so cmd needs no quotes. Neither does the host, whose grammar has nothing that cmd interprets.
+  // ssh joins its arguments, so cmd needs no quotes. Neither does the host, whose grammar has nothing that cmd
+  // interprets.
   return usesPowerShell()
     ? keepingBytes(`ssh ${destination} ${remote} > member.tgz`)
     : `ssh ${shellWord(destination)} "${remote}" > member.tgz`;

@@ -4,9 +4,9 @@ import * as vscode from 'vscode';
 import { readContent, writeContent } from '../../../core/base/workNotes';
 
 /**
- * Returns an id of the machine whose settings have the connections of this window. A host name cannot be that id: it can change,
- * and all distributions of WSL have the same one. If the machine is unknown, the id is new, so that nothing of a different machine is
- * used or deleted. Never rejects.
+ * Returns an id of the machine whose settings have the connections of this window. A host name cannot be that id: it
+ * can change, and all distributions of WSL have the same one. If the machine is unknown, the id is new, so that nothing
+ * of a different machine is used or deleted. Never rejects.
  */
 export async function identifyMachine({ extension, globalStorageUri }: vscode.ExtensionContext): Promise<string> {
   if (vscode.env.remoteName === undefined) {

@@ -1,6 +1,6 @@
 /**
- * The only module that shows file dialogs (a test verifies this). In a remote window, a dialog can return a file of the user's
- * own machine, whose path names a different file on the machine where the extension runs.
+ * The only module that shows file dialogs (a test verifies this). In a remote window, a dialog can return a file of the
+ * user's own machine, whose path names a different file on the machine where the extension runs.
  */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
@@ -15,7 +15,10 @@ type FileDialog = (
   readonly allowsOtherMachines?: boolean | undefined;
 };
 
-/** Returns the files that the user chooses. None if the user closes the dialog, or if {@link checkOnThisMachine} refuses them. */
+/**
+ * Returns the files that the user chooses. None if the user closes the dialog, or if {@link checkOnThisMachine} refuses
+ * them.
+ */
 export async function showFileDialog({
   allowsOtherMachines = false,
   ...dialog
