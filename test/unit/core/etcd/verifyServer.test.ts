@@ -1,8 +1,9 @@
-/** What the comparison with etcdctl cannot show: names that require DNS, and rules that depend on the release of Go that has built it. */
+/** Mostly what the comparison with etcdctl cannot show: names that require DNS, and rules that depend on the release of Go that has built it. */
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { findDistrust } from '../../../../src/core/etcd/tls/verifyServer';
+import { joinCertificates, serverCases } from '../../../integration/connections/likeEtcdctl/serverCertificates';
 import {
   authorityShape,
   type CertificateShape,
@@ -19,6 +20,20 @@ describe('findDistrust', () => {
   const expecting = (host: string, ca = root) => ({ endpoint: host, host, ca: Buffer.from(ca.certificate) });
   const judge = (changes: Partial<CertificateShape>, host = '127.0.0.1', ca = root) =>
     findDistrust([parse(issueCertificate({ ...serverShape, ...changes }, ca))], expecting(host, ca));
+
+  it('gives the verdicts that the comparison with etcdctl has confirmed', function () {
+    // It creates about 170 keys, some of them RSA.
+    this.timeout(60_000);
+    for (const [title, makeChain, { result }] of serverCases) {
+      const { sent, trusted, host = '127.0.0.1' } = makeChain();
+      const distrust = findDistrust(sent.map(parse), {
+        endpoint: host,
+        host,
+        ca: Buffer.from(joinCertificates(trusted)),
+      });
+      assert.equal(distrust === undefined, result === 'connects', title);
+    }
+  });
 
   const names: readonly (readonly [name: string, host: string, isValid: boolean])[] = [
     ['*.corp.test', 'etcd.corp.test', true],
