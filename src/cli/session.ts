@@ -96,7 +96,9 @@ export class Session {
     const all = this.opened?.all ?? [];
     // These errors have no endpoint by which they could name their source.
     const connectionId =
-      all.length === 1 && /^(revision\.|key\.conflict)/.test(code) ? all[0]?.configuration.id : undefined;
+      all.length === 1 && /^(revision\.|tls\.|key\.conflict|configuration\.)/.test(code)
+        ? all[0]?.configuration.id
+        : undefined;
     const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
     const { plainSentence } = await import('../report/errors/plainSentence');
     const sentence = error instanceof UsageError ? error.message : plainSentence(named, { all });

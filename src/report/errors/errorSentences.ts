@@ -1,8 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import { isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { type ErrorCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { frontEnd } from '../frontEnd';
 import { errorSubject } from './errorSubject';
 import { errorTexts } from './errorTexts';
 import type { KnownConnections } from './knownConnections';
+import type { ErrorSubject } from './texts/errorText';
+import { withoutWindowAdvice } from './windowAdvice';
 
 /** Returns the message for a notification: what happened, to which cluster and key, and what can be done. */
 export function errorSentence(error: unknown, connections: KnownConnections): string {
@@ -10,10 +13,20 @@ export function errorSentence(error: unknown, connections: KnownConnections): st
     return l10n.t('An internal error occurred in etcdscope. See the log for details.');
   }
   const subject = errorSubject(error, connections);
-  const sentence = errorTexts()[error.code].sentence(subject);
+  const sentence = writeSentence(error.code, subject);
   return subject.fact('outcome') === 'unknown'
     ? `${sentence} ${l10n.t('The write may or may not have gone through. Check the key before you retry.')}`
     : sentence;
+}
+
+/** Returns the text of a code, with the advice that the user of this front end can follow. */
+export function writeSentence(code: ErrorCode, subject: ErrorSubject): string {
+  let text = errorTexts()[code].sentence(subject);
+  // The words that replace an unknown name are those for the beginning of a sentence.
+  for (const name of [subject.cluster, subject.key].filter(each => /^The (cluster|key)$/.test(each))) {
+    text = text.replace(new RegExp(`(?<=[^.] )${name}\\b`, 'g'), name.toLowerCase());
+  }
+  return frontEnd.isTerminal ? withoutWindowAdvice(text) : text;
 }
 
 /**

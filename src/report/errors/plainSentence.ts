@@ -4,10 +4,7 @@ import { shellWord } from '../../core/base/shellWord';
 import { shortened, withSuggestion } from '../messageText';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';
-
-/** Advice that only makes sense in a window of VS Code. */
-const windowAdvice =
-  /^Refresh |See the log|edit the connection|run Edit Connection|the settings?\b|Disconnect and|Connect again|…"/i;
+import { withoutWindowAdvice } from './windowAdvice';
 
 /** Their sentences are the same in a window and in a terminal. */
 const reasonsOfLogs: ReadonlySet<unknown> = new Set(['noLog', 'severalLogs', 'emptyLog', 'noAuditLog']);
@@ -31,16 +28,7 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
       ? `${sentence} ${l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')}`
       : sentence;
   }
-  const [fact = '', ...advice] = errorSentence(error, connections).split(/(?<=\.) (?=[A-Z])/);
-  return [fact, ...advice.map(withoutEditing).filter(sentence => !windowAdvice.test(sentence))].join(' ');
-}
-
-/** Keeps the part of a remedy that applies to options and settings files too. */
-function withoutEditing(sentence: string): string {
-  return sentence
-    .replace(/, (or|then) edit the connection.*/, '.')
-    .replace(', edit the connection and ', ', ')
-    .replace(/^Edit the connection(?: and|:) (?=change|use)(.)/, (_, first: string) => first.toUpperCase());
+  return withoutWindowAdvice(errorSentence(error, connections));
 }
 
 function missingKeySentence({ facts }: EtcdscopeError): string {

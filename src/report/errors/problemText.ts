@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { NotAskedReason, Problem } from '../../core/health/healthFacts';
+import { writeSentence } from './errorSentences';
 import { errorSubject } from './errorSubject';
 import { errorTexts } from './errorTexts';
 import type { KnownConnections } from './knownConnections';
@@ -42,7 +43,7 @@ export function problemText(
       ),
     };
   }
-  const { summary, sentence } = errorTexts()[code];
+  const { summary } = errorTexts()[code];
   const subject = errorSubject(new EtcdscopeError(code, facts), connections);
   // Facts are collected within one deadline for all calls together. The time that remained for a single call is not
   // meaningful, and the setting for calls does not change it.
@@ -54,7 +55,7 @@ export function problemText(
           { cluster: subject.cluster },
         ),
       }
-    : { summary, sentence: sentence(subject) };
+    : { summary, sentence: writeSentence(code, subject) };
 }
 
 /** Returns the texts of all reasons for not asking. A reason without texts does not compile. */

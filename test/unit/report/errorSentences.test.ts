@@ -1,13 +1,18 @@
 import assert from 'node:assert/strict';
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/core/base/errors';
 import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import { unitedSpans } from '../../../src/core/keyspace/limitedReader';
 import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
+import { errorSentence } from '../../../src/report/errors/errorSentences';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import { errorTexts } from '../../../src/report/errors/errorTexts';
 import { plainSentence } from '../../../src/report/errors/plainSentence';
+import { withoutWindowAdvice } from '../../../src/report/errors/windowAdvice';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import { repositoryRoot } from '../../support/repositoryRoot';
 
 const endpoint = 'https://10.0.0.1:2379';
 const production: Connection = {
@@ -79,6 +84,8 @@ const factsByCode: Partial<Record<ErrorCode, ErrorFacts>> = {
   'log.valueMissing': { revision: 4711n },
   'snapshot.damaged': { path: '/backup/etcd.db', unreadablePages: 3, page: 17, reason: 'wrongId' },
 };
+const aboutWindow =
+  /Refresh|the log for|\bEdit |edit the connection|Connect again|the extension|editor|Show Deleted|Export Keys|…"/;
 /** These are about the user's own text or wish, and about no cluster. */
 const withoutCluster: readonly ErrorCode[] = [
   'key.invalid',
@@ -119,7 +126,24 @@ describe('error sentences', () => {
   it('give no advice about a window in a terminal', () => {
     for (const code of codes) {
       const error = new EtcdscopeError(code, { connectionId: 'prod', ...factsByCode[code] });
-      assert.doesNotMatch(plainSentence(error, connections), /Refresh|the log for|[Ee]dit the connection|…"/, code);
+      assert.doesNotMatch(plainSentence(error, connections), aboutWindow, code);
+    }
+  });
+
+  it('give no such advice for any reason', async () => {
+    const folder = join(repositoryRoot, 'src/report/errors/texts');
+    for (const file of await readdir(folder)) {
+      const source = await readFile(join(folder, file), 'utf8');
+      for (const [, , text] of source.matchAll(/l10n\.t\(\s*(['"])(.*?)\1/g)) {
+        assert.doesNotMatch(withoutWindowAdvice(`It has failed. ${text}`), aboutWindow, file);
+      }
+    }
+  });
+
+  it('write the words for an unknown name in lowercase inside a sentence', () => {
+    for (const code of codes) {
+      const sentence = errorSentence(new EtcdscopeError(code), { all: [] });
+      assert.doesNotMatch(sentence, /[^.] The (cluster|key)\b|(^|\. )the /, code);
     }
   });
 
