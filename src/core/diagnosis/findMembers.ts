@@ -81,6 +81,11 @@ function inOrder(runs: readonly Run[]): Run[] {
   return ordered;
 }
 
+/** The name of a node usually has a number. */
+function mayNameNode(name: string): boolean {
+  return /^[a-z].*\d/i.test(name);
+}
+
 /** Returns true if a name is in a path, and not as a part of a longer word or number. */
 function mentions(path: string, name: string): boolean {
   const at = name.length < 2 || name === 'etcd' ? -1 : path.indexOf(name);
@@ -244,8 +249,8 @@ class Roll {
     const listed = this.members.flatMap(initialClusterOf).find(([name]) => mentions(path, name));
     const place =
       folder.split('/').findLast(name => !/^(?:etcd|logs?|var|\.*)$/.test(name)) || file.replace(/\.\w+$/, '');
-    // The only log can be in any folder, such as Downloads. The name of a node usually has a number.
-    const label = origin || (isOnlyLog && !/^[a-z].*\d/i.test(place) ? 'etcd' : place);
+    // The only log can be in any folder, such as Downloads.
+    const label = origin || (isOnlyLog && !mayNameNode(place) ? 'etcd' : place);
     return (
       this.withId(id) ??
       this.members.find(member => isCompatible(member) && mentions(path, member.name)) ??
@@ -277,7 +282,9 @@ class Roll {
     }
     const [only] = near.length === 1 && !(directory && near[0]?.files.some(each => each.directory)) ? near : [];
     const needsOwner = directory ?? metrics ?? settings ?? (near.length === 0 ? certificates[0] : undefined);
-    return named ?? only ?? (needsOwner && this.named(directory ? name : folderOf(name).slice(0, -1) || name, false));
+    // A folder often has the name of its node. A single file, a pipe or the clipboard does not.
+    const label = directory ? name : folderOf(name).slice(0, -1) || (mayNameNode(name) ? name : 'etcd');
+    return named ?? only ?? (needsOwner && this.named(label, false));
   }
 
   /** Adds the members that the logs and the databases of the others list, and those that they fail to reach. */

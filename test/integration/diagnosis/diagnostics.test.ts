@@ -50,6 +50,16 @@ describe('the diagnostic data of a diagnosis', function () {
     }
   });
 
+  it('does not take the name of a pipe for that of a member', async () => {
+    const piped = startCommandLine(['diagnose', '-']);
+    piped.stdin.end(
+      '    Command:\n      etcd\n      --data-dir=/var/lib/etcd\n      --listen-client-urls=https://127.0.0.1:2379\n    Last State: Terminated\n      Reason: OOMKilled\n',
+    );
+    const { stdout } = await ended(piped);
+    assert.match(stdout, /etcd is killed for lack of memory/);
+    assert.doesNotMatch(stdout, /On stdin/);
+  });
+
   it('is read as far as an archive goes, and what is not used is listed', async () => {
     const archive = await readFile(troubleSample);
     await writeFile(join(folder, 'cut.tar.gz'), archive.subarray(0, -3000));

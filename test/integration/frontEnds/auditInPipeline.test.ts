@@ -71,7 +71,7 @@ describe('the audit in a pipeline', function () {
       await writeFile(configuration, createEncryptionConfiguration({ provider: 'aescbc', keyName: 'aescbckey' }).text);
       const unproven = await run([...policy, '--encryption-configuration', configuration], environment);
       assert.equal(unproven.code, 1);
-      assert.match(textOf(unproven), /No violation was found/);
+      assert.match(textOf(unproven), /The policy could not be confirmed: there are objects that cannot be read/);
       assert.doesNotMatch(unproven.stdout, /corrupted|truncated|delete (it|the|them)/i);
     }));
 

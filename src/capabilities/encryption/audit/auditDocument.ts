@@ -123,10 +123,13 @@ function auditFacts({ record: { startedAt, endedAt }, report, outcome }: Audited
       ? l10n.t('{0} ms', numberText(milliseconds))
       : l10n.t('{0} s', (milliseconds / 1000).toFixed(1)),
   ];
-  return outcome ? [...facts, outcomeText(outcome)] : facts;
+  return outcome ? [...facts, outcomeText(outcome, report)] : facts;
 }
 
-function outcomeText(outcome: AuditOutcome): string {
+function outcomeText(outcome: AuditOutcome, { unreadable = 0 }: AuditReport): string {
+  if (outcome === 'unproven' && unreadable > 0) {
+    return l10n.t('The policy could not be confirmed: there are objects that cannot be read.');
+  }
   return {
     met: l10n.t('The policy is met.'),
     violated: l10n.t('The policy is not met.'),

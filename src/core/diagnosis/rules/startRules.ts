@@ -234,7 +234,8 @@ export const stoppedFromOutside: Rule = (cluster, earlier) =>
     const lines = [...kills.flatMap(run => lastOf(run, 'killed') ?? []).slice(-3), ...(memory ? [memory] : [])];
     if (kills.length > 0 || (memory && cluster.states.get(member) !== 'serving')) {
       const starts = kills.slice(-3).map(run => lastOf(run, 'ready', 'starting'));
-      return [lines.length > 0 ? certain('killed', [member], lines) : likely('killed', [member], starts)];
+      const details = memory && { subject: 'memory' };
+      return [lines.length > 0 ? certain('killed', [member], lines, details) : likely('killed', [member], starts)];
     }
     const stops = loopOf(member, run => lastOf(run, 'stopSignal') !== undefined).map(run => lastOf(run, 'stopSignal'));
     const areOthersUp =
