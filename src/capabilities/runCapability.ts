@@ -11,6 +11,7 @@ import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import { decrypting } from './encryption/atRest/decrypting';
+import { explainDenial } from './explainDenial';
 import { withResolvedName } from './namedInput';
 import type { Named } from './search/resolveName';
 import type { Source } from './source';
@@ -100,7 +101,7 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     try {
       return await work();
     } catch (error) {
-      throw completeness.explain(error);
+      throw await explainDenial(completeness.explain(error), source, host.signal);
     } finally {
       replays?.dispose();
     }

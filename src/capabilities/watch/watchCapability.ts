@@ -1,17 +1,20 @@
 import * as l10n from '@vscode/l10n';
-import { throwIfAborted } from '../../core/base/errors';
+import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
+import { interleave } from '../../core/base/interleave';
 import { type KeyRange, later, prefixRange } from '../../core/base/keyValue';
 import { count, type Shape, type ShapeType } from '../../core/base/shape';
 import type { WatchEvent, WatchUpdate } from '../../core/etcd';
 import { settleAsFact } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
+import { commonParts } from '../../core/keyspace/readableKeyspace';
 import type { DescribedChange } from '../../core/kubernetes';
 import { maxCreationDelay } from '../../core/kubernetes/diff/writeOrigin';
 import { buildTable, type TableColumn } from '../../report/buildTable';
 import { changeWords, writerWords } from '../../report/changeWords';
 import { errorSentence } from '../../report/errors/errorSentences';
+import { partsText } from '../../report/errors/errorSubject';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
-import { numberText, numberTexts } from '../../report/messageText';
+import { numberText, numberTexts, shortened } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
@@ -59,53 +62,86 @@ const replaySilence = 400;
 
 /** Yields writes and states of the connection: an error sentence when the watch is interrupted, an empty string when it is established. */
 async function* watch(
-  { store, configuration }: ClusterSource,
+  source: ClusterSource,
   input: Input,
   context: RunContext,
   onUnfinished: () => void,
 ): AsyncGenerator<Write | string> {
   throwIfAborted(context.signal);
+  const { store, configuration } = source;
   const key = prefixFromInput(input.prefix ?? '');
   const range = context.named?.kind === 'object' ? { key } : prefixRange(key);
+  const ranges = await findPermittedRanges(source, range, context);
   if (key.length > 0) {
     await warnIfEmpty(store, key, range, context);
   }
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
   const newest = store.history.known?.revision ?? 0n;
-  let reached = since ?? newest;
+  const reached = ranges.map(() => since ?? newest);
   const ended = new AbortController();
   const timer = input.seconds === undefined ? undefined : setTimeout(() => ended.abort(), input.seconds * 1000);
   const signal = AbortSignal.any([ended.signal, ...(context.signal ? [context.signal] : [])]);
   try {
-    for await (const updates of store.watch({
-      ...range,
+    const options = {
       previous: true,
       signal,
       ...(since && { startRevision: since + 1n }),
       ...(since && timer && { silentMilliseconds: replaySilence }),
-    })) {
+    };
+    const watches = ranges.map(each => store.watch({ ...each, ...options }));
+    for await (const { index, item: updates } of interleave(watches)) {
       for (const update of updates) {
         if (update.type === 'put' || update.type === 'delete') {
           const { key, value, previous, modRevision: revision, version } = update;
-          reached = later(reached, revision);
+          reached[index] = later(reached[index] ?? 0n, revision);
           const isKnown = previous !== undefined || version === 1n;
           const described = isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context));
           yield createWrite(update, described, since);
         } else if (update.type === 'progress') {
-          reached = later(reached, update.revision);
+          reached[index] = later(reached[index] ?? 0n, update.revision);
         } else {
           yield describeConnectionState(update, configuration);
         }
       }
     }
-    if (ended.signal.aborted && reached < newest) {
+    if (ended.signal.aborted && reached.some(revision => revision < newest)) {
       onUnfinished();
     }
   } finally {
     clearTimeout(timer);
     ended.abort();
   }
+}
+
+/** Each range of a watch requires its own stream. */
+const maxRanges = 32;
+
+/**
+ * Returns the parts of a range that the user can read, and names them if they are not all of it.
+ * @throws EtcdscopeError `auth.permissionDenied` if there are none, or too many.
+ */
+async function findPermittedRanges(
+  { store, readable }: ClusterSource,
+  range: KeyRange,
+  { signal, warn }: RunContext,
+): Promise<readonly KeyRange[]> {
+  // If the permissions cannot be read, as without a quorum, the watch itself finds out.
+  const { value: parts } = await settleAsFact(readable.parts({ signal }));
+  const permitted = commonParts(range, [parts]);
+  if (!permitted) {
+    return [range];
+  }
+  if (permitted.length === 0 || permitted.length > maxRanges) {
+    throw new EtcdscopeError('auth.permissionDenied', { endpoint: store.endpoints[0] });
+  }
+  warn?.(
+    l10n.t('The user {user} can read only a part of these keys. The watch covers {keys}.', {
+      user: shortened(store.user ?? ''),
+      keys: partsText(permitted) ?? '',
+    }),
+  );
+  return permitted;
 }
 
 async function warnIfEmpty(

@@ -32,6 +32,7 @@ type ReadingMember =
   | 'requireEtcd'
   | 'status'
   | 'stream'
+  | 'user'
   | 'watch';
 
 /** A live cluster without the methods that change it: its keys, leases, users or members. Every `EtcdStore` is one. */

@@ -170,7 +170,7 @@ export class EtcdStore {
       cluster,
       timeouts.call,
       operation => this.checkWritable(operation),
-      () => username ?? memberAccess.clientCertificate?.subject,
+      () => this.user,
     );
     this.leases = new Leases(
       async ({ signal, ...options }) => {
@@ -468,12 +468,17 @@ export class EtcdStore {
     return (await this.cluster.call(memberListMethod, undefined, settings)).members;
   }
 
+  /** The user name, or else the common name of the client certificate, which etcd takes for it. */
+  get user(): string | undefined {
+    return this.username ?? this.memberAccess.clientCertificate?.subject;
+  }
+
   /**
    * Returns the permissions of the user of this connection: the configured user, otherwise the one that etcd derives from
    * the name in the client certificate. Undefined if there is neither.
    */
   async permissions({ signal }: CallOptions = {}): Promise<UserPermissions | undefined> {
-    const user = this.username ?? this.memberAccess.clientCertificate?.subject;
+    const { user } = this;
     const settings = { timeoutMilliseconds: this.timeouts.call, signal };
     return user ? readUserPermissions(user, (method, name) => this.cluster.call(method, name, settings)) : undefined;
   }

@@ -15,8 +15,8 @@ export function errorSubject(error: EtcdscopeError, connections: KnownConnection
   // VS Code shows equal messages once: that about a replaced cluster, and those of commands that fail because of it.
   const replacement = error.code === 'cluster.replaced' ? connection?.replacement : undefined;
   const facts: ErrorFacts = {
-    username: connection?.configuration.username,
-    ...permittedTexts(error, connection),
+    username: connection?.configuration.username ?? connection?.source?.store?.user,
+    ...permittedTexts(error, connection?.source),
     ...(replacement ?? error).facts,
   };
   const fact = (...names: readonly ErrorFactName[]): string | undefined => {
@@ -61,13 +61,13 @@ function clusterText(fact: ErrorSubject['fact'], connection: KnownConnection | u
  * Returns the keys that the user can write if a write was refused, otherwise the keys that the user can read, as far as
  * they are known.
  */
-function permittedTexts(
+export function permittedTexts(
   { facts }: EtcdscopeError,
-  connection: KnownConnection | undefined,
+  source: KnownConnection['source'],
 ): { readonly readable?: string | undefined; readonly writable?: string | undefined } {
   return facts.access === 'write'
-    ? { writable: partsText(connection?.source?.writable?.knownParts) }
-    : { readable: readableKeysText(connection) };
+    ? { writable: partsText(source?.writable?.knownParts) }
+    : { readable: partsText(source?.readable?.knownParts) };
 }
 
 const maxPartsNamed = 3;
@@ -81,7 +81,7 @@ export function readableKeysText(connection: KnownConnection | undefined): strin
 }
 
 /** Returns a text such as `/team/*, /shared/a and 2 more`; undefined for undefined. */
-function partsText(parts: readonly Span[] | undefined): string | undefined {
+export function partsText(parts: readonly Span[] | undefined): string | undefined {
   if (!parts) {
     return undefined;
   }

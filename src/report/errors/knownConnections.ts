@@ -7,7 +7,13 @@ import type { ConnectionConfiguration } from '../connectionConfiguration';
 export interface KnownConnection {
   readonly configuration: ConnectionConfiguration;
   /** Present while it is open. */
-  readonly source?: { readonly readable?: ReadableKeyspace; readonly writable?: WritableKeys } | undefined;
+  readonly source?:
+    | {
+        readonly readable?: ReadableKeyspace;
+        readonly writable?: WritableKeys;
+        readonly store?: { readonly user: string | undefined };
+      }
+    | undefined;
   readonly etcdPrefixes?: EtcdPrefixes;
   /** The last `cluster.replaced`. */
   readonly replacement?: EtcdscopeError | undefined;

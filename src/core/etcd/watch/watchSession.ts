@@ -51,6 +51,8 @@ export class WatchSession {
   private readonly position: WatchPosition;
   /** True if the watch signed in again since the last stream that the server accepted. */
   private hasSignedInAgain = false;
+  /** True if the stream was denied, and only a new token shows whether the user lacks the permission. This is not reported. */
+  private isDenialDoubted = false;
   /** Set only on request, or after a response was too large: fragments take the server a long time. */
   private isFragmented: boolean;
   /** True if the stream must replay history and has not returned any of it yet. */
@@ -116,6 +118,10 @@ export class WatchSession {
 
   /** Processes the error that ended a stream. Returns true if the next stream can start without a delay. */
   canContinueImmediately(error: unknown): boolean {
+    if (this.isDenialDoubted) {
+      this.isDenialDoubted = false;
+      return true;
+    }
     const isTooLarge = hasCode(error, 'message.tooLarge') && !this.isFragmented;
     // A connection that breaks before its first large response is complete may break there every time.
     this.isFragmented ||= isTooLarge || this.isBehind;
@@ -252,10 +258,13 @@ export class WatchSession {
     if (token === undefined || this.hasSignedInAgain || !isRefusal(error)) {
       return error;
     }
-    // etcd 3.4 reports an unknown token as a lack of permission (etcdserver/api/v3rpc/watch.go).
     this.hasSignedInAgain = true;
     await this.cluster.authentication.forget(token);
-    return new EtcdscopeError('auth.tokenExpired', { endpoint, revision }, { cause: error });
+    // etcd 3.4 reports an unknown token as a lack of permission (etcdserver/api/v3rpc/watch.go).
+    this.isDenialDoubted = error.code === 'auth.permissionDenied';
+    return this.isDenialDoubted
+      ? error
+      : new EtcdscopeError('auth.tokenExpired', { endpoint, revision }, { cause: error });
   }
 }
 
