@@ -1,16 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
-import {
-  type EndpointProblem,
-  parseEndpoint,
-  type Scheme,
-  schemeOf,
-  splitEndpoints,
-  usesTls,
-} from '../../sources/settings/endpointInput';
+import { SettingError } from '../../sources/etcdctl/givenSettings';
+import { parseEndpoint, type Scheme, schemeOf, splitEndpoints, usesTls } from '../../sources/settings/endpointInput';
+import { endpointProblemText } from '../../sources/settings/endpointProblemText';
 import type { Reach } from '../../sources/tunnels/nodeFinder';
-import { clusterOfCommand, type FoundCluster } from './foundClusters';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { type CommandCluster, isCommand, readCommand } from './foundClusters';
 import { askText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
 
@@ -32,7 +28,20 @@ export async function askEndpoints(place: StepPlace, current: Reach, typed = '')
   // Behind a tunnel, an address is not that of this machine, which must not dial it to detect TLS.
   const isRemote = (ssh ?? kubectl ?? tls?.source) !== undefined;
   const assumed = isRemote ? assumeScheme(current) : undefined;
-  let pasted: FoundCluster['draft'] | undefined;
+  let pasted: CommandCluster | undefined;
+  const complete = async (text: string) => {
+    if (!isCommand(text)) {
+      return withScheme(text, assumed);
+    }
+    try {
+      pasted = await readCommand(text);
+    } catch (error) {
+      return { problem: error instanceof SettingError ? error.message : errorSentence(error, { all: [] }) };
+    }
+    const urls = pasted.draft.endpoints.join();
+    const problem = endpointsProblem(urls);
+    return problem === undefined ? withScheme(urls, assumed) : { problem };
+  };
   const answer = await askText({
     ...place,
     value: typed || endpoints.join(', '),
@@ -41,20 +50,21 @@ export async function askEndpoints(place: StepPlace, current: Reach, typed = '')
       'Client addresses of the members, separated by commas. One is enough. If you enter all of them, the connection keeps working when a member fails.',
     ),
     placeholder: tls?.source === 'talosctl' ? '10.0.0.1, 10.0.0.2' : '127.0.0.1:2379',
-    validate: text => endpointsProblem(clusterOfCommand(text)?.endpoints.join() ?? text),
-    complete: text => {
-      pasted = clusterOfCommand(text) ?? pasted;
-      return withScheme(clusterOfCommand(text)?.endpoints.join() ?? text, assumed);
-    },
+    validate: text => (isCommand(text) ? undefined : endpointsProblem(text)),
+    complete,
   });
+  const { draft, notes = [] } = pasted ?? {};
+  if (typeof answer === 'object' && notes.length > 0) {
+    void showInformationMessage(notes.join(' '));
+  }
   return mapAnswer(answer, text => ({
     ssh,
     kubectl,
     tls,
     ...(current.username && { username: current.username }),
-    ...pasted,
+    ...draft,
     // A command line for these endpoints runs on the host.
-    ...(ssh !== undefined && pasted?.tls?.caFile && { tls: { source: 'ssh', ...pasted.tls } }),
+    ...(ssh !== undefined && draft?.tls?.caFile && { tls: { source: 'ssh', ...draft.tls } }),
     endpoints: splitEndpoints(text),
   }));
 }
@@ -83,26 +93,6 @@ function endpointsProblem(text: string): string | undefined {
   return new Set(writtenSchemes(parts)).size > 1
     ? l10n.t('Use either https:// or http:// for all endpoints.')
     : undefined;
-}
-
-function endpointProblemText(problem: EndpointProblem, endpoint: string): string {
-  switch (problem) {
-    case 'unknownScheme':
-      return l10n.t('{0} must begin with https:// or http://, or be a socket such as unix:///run/kine.sock.', endpoint);
-    case 'noHost':
-      return l10n.t('{0} is not a host and port, such as 10.0.0.1:2379 or [::1]:2379.', endpoint);
-    case 'badPort':
-      return l10n.t('{0} must have a port between 1 and 65535.', endpoint);
-    case 'addressZone':
-      return l10n.t(
-        '{0} is an IPv6 address with a zone, which is not supported. Use another address of the member.',
-        endpoint,
-      );
-    case 'credentialsInside':
-      return l10n.t('Remove the part before the @. The user has a separate field, and you are asked for the password.');
-    case 'moreThanHostAndPort':
-      return l10n.t('{0} must end after the port.', endpoint);
-  }
 }
 
 /** Adds a scheme to endpoints without one: that of another endpoint, or the one that the servers use. */

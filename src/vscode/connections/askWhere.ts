@@ -43,7 +43,7 @@ export async function askWhere(
       placeholder: l10n.t('Where is your etcd? Choose, enter host:port, or paste an etcdctl command'),
       choices: [
         ...found.map(cluster => ({
-          ...row(cluster, sourceName(cluster), 'sparkle', cluster.draft.tls && describeTls(cluster.draft.tls)),
+          ...row(cluster, sourceName(cluster), 'sparkle', describeFound(cluster)),
           description: cluster.draft.endpoints.join(', '),
         })),
         {
@@ -135,6 +135,10 @@ function foundRow<T extends FoundEtcd>(found: T, label: string, note?: string): 
   const detail = note ?? tls?.keyFile ?? kubectl?.passwordFrom ?? l10n.t('Without a client certificate');
   const description = [endpoints.join(', '), ...(found.prefix ? [found.prefix] : [])].join(' · ');
   return { ...row(found, shortened(label), 'sparkle', shortened(detail)), description: shortened(description) };
+}
+
+function describeFound({ draft: { tls }, notes }: FoundCluster): string | undefined {
+  return notes?.join(' ') ?? (tls && describeTls(tls));
 }
 
 function sourceName({ source }: FoundCluster): string {

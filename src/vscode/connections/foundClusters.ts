@@ -1,8 +1,20 @@
 import { isAbsolute, join } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import { canAccess } from '../../core/base/regularFile';
-import { parseEndpoint, splitEndpoints, usesTls } from '../../sources/settings/endpointInput';
+import { describeUnused, readEndpoints, readLogin } from '../../sources/etcdctl/givenCluster';
+import {
+  collectSettings,
+  type Flags,
+  type GivenSettings,
+  noEffectText,
+  reviewSettings,
+  SettingError,
+  type Variables,
+} from '../../sources/etcdctl/givenSettings';
+import { flagName, type SettingName, settingNames, settingRules } from '../../sources/etcdctl/settingTable';
+import { usesTls } from '../../sources/settings/endpointInput';
 import { etcdOfApiServer } from '../../sources/tunnels/nodeFinder';
-import type { ConnectionDraft, TlsDraft } from './connectionDraft';
+import type { ConnectionDraft } from './connectionDraft';
 
 /** A cluster for which this machine has the addresses and certificates. */
 export interface FoundCluster {
@@ -10,7 +22,11 @@ export interface FoundCluster {
   readonly draft: Pick<ConnectionDraft, 'endpoints' | 'tls' | 'username'>;
   /** Copies the certificates to where the draft expects them, because only root can read them. */
   readonly copyCommand?: string;
+  /** Why settings of etcdctl were not used. If one is refused, the draft has no endpoints. */
+  readonly notes?: readonly string[];
 }
+
+export type CommandCluster = Pick<FoundCluster, 'draft' | 'notes'>;
 
 /** Where the copies belong. */
 const copiesFolder = '~/.etcd-certificates';
@@ -28,51 +44,83 @@ const kubeadmPairs = ['healthcheck-client', 'server'];
  * Finds clusters in the environment variables of etcdctl and in kubeadm's folder. Never throws: clusters with unreadable files
  * are omitted. No file is opened; a pair is offered if its key is readable.
  */
-export async function findClusters(
-  environment: Readonly<Record<string, string | undefined>>,
-  folder = kubeadmFolder,
-): Promise<readonly FoundCluster[]> {
-  const found = [fromEnvironment(environment), await fromKubeadm(folder)];
+export async function findClusters(environment: Variables, folder = kubeadmFolder): Promise<readonly FoundCluster[]> {
+  const found = [await fromEnvironment(environment), await fromKubeadm(folder)];
   return found.filter(cluster => cluster !== undefined);
 }
 
-/**
- * Returns the cluster of a command line for etcdctl or kube-apiserver that somebody has pasted, or of the environment variables of
- * etcdctl. Undefined if the text has no endpoints.
- */
-export function clusterOfCommand(text: string): FoundCluster['draft'] | undefined {
-  const flags = /(?:--(endpoints|cacert|cert|key|user)[= ]|ETCDCTL_([A-Z]+)=)("[^"]*"|'[^']*'|\S+)/g;
-  const values = [...text.matchAll(flags)].map(([, flag = '', variable = flag.toUpperCase(), value = '']) => [
-    `ETCDCTL_${variable}`,
-    value.replace(/^(["'])(.*)\1$/, '$2'),
-  ]);
-  return etcdOfApiServer(text)?.reach ?? fromEnvironment(Object.fromEntries(values))?.draft;
+/** Returns true for a command line of etcdctl or kube-apiserver that names a cluster. */
+export function isCommand(text: string): boolean {
+  const { flags, variables } = splitCommand(text);
+  return etcdOfApiServer(text) !== undefined || namesCluster(collectSettings(flags, variables));
 }
 
-/** Reads the environment variables of etcdctl: its flags in capitals after ETCDCTL_ (etcd-io/etcd, etcdctl/README.md). */
-function fromEnvironment(environment: Readonly<Record<string, string | undefined>>): FoundCluster | undefined {
-  // A relative path would refer to a different file here than in the shell that it was written for.
-  const file = (name: string) => (isAbsolute(environment[name] ?? '') ? environment[name] : undefined);
-  const [caFile, certificateFile, keyFile] = [file('ETCDCTL_CACERT'), file('ETCDCTL_CERT'), file('ETCDCTL_KEY')];
-  const tls: TlsDraft = {
-    ...(caFile && { caFile }),
-    ...(certificateFile && { certificateFile }),
-    ...(keyFile && { keyFile }),
-  };
-  const scheme = Object.keys(tls).length > 0 ? 'https' : 'http';
-  // etcdctl also accepts endpoints without a scheme.
-  const endpoints = splitEndpoints(environment.ETCDCTL_ENDPOINTS ?? '')
-    .map(text => parseEndpoint(text, scheme))
-    .flatMap(result => ('endpoint' in result ? [result.endpoint] : []));
-  if (endpoints.length === 0) {
+/** Returns the cluster of a text for which {@link isCommand} is true. @throws SettingError if a setting is invalid or refused. */
+export async function readCommand(text: string): Promise<CommandCluster> {
+  const draft = etcdOfApiServer(text)?.reach;
+  const { flags, variables } = splitCommand(text);
+  return draft ? { draft } : readCluster(collectSettings(flags, variables), variables);
+}
+
+/** Returns the global flags of etcdctl in a command line, and the variables before it. */
+function splitCommand(text: string): { readonly flags: Flags; readonly variables: Variables } {
+  const words = [...text.matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)].map(([word]) => word.replace(/(["'])(.*?)\1/gs, '$2'));
+  const flags: { [Name in SettingName]?: string } = {};
+  const variables: Record<string, string> = {};
+  for (const [at, word] of words.entries()) {
+    const [start = '', attached] = word.split(/=(.*)/s);
+    const name = start === '-d' ? 'discoverySrv' : settingNames.find(each => flagName(each) === start);
+    if (name !== undefined) {
+      const value = attached ?? (settingRules[name].isSwitch ? 'true' : (words[at + 1] ?? ''));
+      flags[name] = name === 'endpoints' && flags.endpoints ? `${flags.endpoints},${value}` : value;
+    } else if (start.startsWith('ETCDCTL_') && attached !== undefined) {
+      variables[start] = attached;
+    }
+  }
+  return { flags, variables };
+}
+
+function namesCluster({ endpoints, discoverySrv }: GivenSettings): boolean {
+  return (endpoints ?? discoverySrv) !== undefined;
+}
+
+async function fromEnvironment(environment: Variables): Promise<FoundCluster | undefined> {
+  const given = collectSettings({}, environment);
+  if (!namesCluster(given)) {
     return undefined;
   }
-  // ETCDCTL_USER can be user:password. Only the user name is used; the extension asks for the password.
-  const username = environment.ETCDCTL_USER?.split(':')[0];
-  return {
-    source: 'environment',
-    draft: { endpoints, ...(usesTls(endpoints) && { tls }), ...(username && { username }) },
-  };
+  try {
+    return { source: 'environment', ...(await readCluster(given, environment)) };
+  } catch (error) {
+    if (!(error instanceof SettingError)) {
+      throw error;
+    }
+    return { source: 'environment', draft: { endpoints: [] }, notes: [error.message] };
+  }
+}
+
+/** The password is not taken: the extension asks for it. @throws SettingError. */
+async function readCluster(given: GivenSettings, variables: Variables): Promise<CommandCluster> {
+  const notes = [...reviewSettings(given, variables), ...describeUnused(given)];
+  // A relative path would refer to a different file here than in the shell that it was written for.
+  const resolvePath = (path: string) => (isAbsolute(path) ? path : undefined);
+  const { tls = {}, username } = readLogin(given, resolvePath);
+  // The user can add a user name to the connection at any time.
+  const endpoints = await readEndpoints(given, { resolvePath, sendsPassword: true });
+  for (const file of [given.cacert, given.cert, given.key]) {
+    if (file && !usesTls(endpoints)) {
+      notes.push(noEffectText(file.origin, l10n.t('The endpoints do not use TLS.')));
+    } else if (file && !isAbsolute(file.value)) {
+      notes.push(noEffectText(file.origin, l10n.t('Its path is relative.')));
+    }
+  }
+  for (const limit of [given.dialTimeout, given.commandTimeout]) {
+    if (limit) {
+      notes.push(noEffectText(limit.origin, l10n.t('The setting etcdscope.callTimeoutSeconds applies.')));
+    }
+  }
+  const draft = { endpoints, ...(usesTls(endpoints) && { tls }), ...(username && { username }) };
+  return notes.length > 0 ? { draft, notes } : { draft };
 }
 
 async function fromKubeadm(folder: string): Promise<FoundCluster | undefined> {

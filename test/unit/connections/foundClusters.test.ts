@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { clusterOfCommand, findClusters } from '../../../src/vscode/connections/foundClusters';
+import { flagName, settingNames, variableName } from '../../../src/sources/etcdctl/settingTable';
+import { findClusters, isCommand, readCommand } from '../../../src/vscode/connections/foundClusters';
 
 const nowhere = '/nonexistent/etcd';
 
@@ -38,21 +39,42 @@ describe('findClusters', () => {
     assert.doesNotMatch(JSON.stringify(found), /secret/);
   });
 
-  it('passes over what it cannot use', async () => {
-    assert.deepEqual(await findClusters({ ETCDCTL_ENDPOINTS: 'ftp://etcd:21, ,' }, nowhere), []);
+  it('names what it cannot use', async () => {
+    const [invalid] = await findClusters({ ETCDCTL_ENDPOINTS: 'ftp://etcd:21, ,' }, nowhere);
+    assert.deepEqual(invalid?.draft, { endpoints: [] });
+    assert.match(String(invalid?.notes), /^ftp:.* must begin with https/);
     assert.deepEqual(await findClusters({ ETCDCTL_CACERT: '/pki/ca.crt' }, nowhere), []);
     const [found] = await findClusters({ ETCDCTL_ENDPOINTS: 'https://a:1', ETCDCTL_CACERT: 'ca.crt' }, nowhere);
     assert.deepEqual(found?.draft.tls ?? {}, {});
+    assert.deepEqual(found?.notes, ['ETCDCTL_CACERT has no effect. Its path is relative.']);
   });
 
-  it('reads a pasted command line, and leaves its password where it is', () => {
+  it('reads a pasted command line, and leaves its password where it is', async () => {
     const line = `etcdctl --endpoints=10.0.0.1:2379,10.0.0.2:2379 --cacert "/pki/ca.crt" --cert=/pki/c.crt --key /pki/c.key get x`;
     const tls = { caFile: '/pki/ca.crt', certificateFile: '/pki/c.crt', keyFile: '/pki/c.key' };
     const endpoints = ['https://10.0.0.1:2379', 'https://10.0.0.2:2379'];
-    assert.deepEqual(clusterOfCommand(line), { endpoints, tls });
-    const user = clusterOfCommand("ETCDCTL_API=3 ETCDCTL_ENDPOINTS='127.0.0.1:2379' etcdctl --user root:secret get x");
-    assert.deepEqual(user, { endpoints: ['http://127.0.0.1:2379'], username: 'root' });
-    assert.equal(clusterOfCommand('10.0.0.1:2379, 10.0.0.2:2379'), undefined);
+    assert.deepEqual(await readCommand(line), { draft: { endpoints, tls } });
+    const user = await readCommand("ETCDCTL_API=3 ETCDCTL_ENDPOINTS='127.0.0.1:2379' etcdctl --user root:secret get x");
+    assert.deepEqual(user, { draft: { endpoints: ['http://127.0.0.1:2379'], username: 'root' } });
+    assert.equal(isCommand('10.0.0.1:2379, 10.0.0.2:2379'), false);
+  });
+
+  it('ignores no setting of a pasted command line in silence', async () => {
+    const honored = ['endpoints', 'discoverySrv', 'user', 'password', 'insecureTransport'];
+    for (const name of settingNames.filter(each => !honored.includes(each))) {
+      for (const origin of [flagName(name), variableName(name)]) {
+        const said = await readCommand(`etcdctl --endpoints=a:1 ${origin}=1`).then(({ notes }) => notes, String);
+        assert.ok(String(said).includes(origin), `${origin}: ${said}`);
+      }
+    }
+  });
+
+  it('dials nothing else in place of a domain', async () => {
+    assert.ok(isCommand('etcdctl -d example.com get /a'));
+    await assert.rejects(readCommand('etcdctl -d example.com --endpoints a:1'), /only one of/);
+    const [found] = await findClusters({ ETCDCTL_DISCOVERY_SRV: 'no domain', ETCDCTL_ENDPOINTS: 'a:1' }, nowhere);
+    assert.deepEqual(found?.draft, { endpoints: [] });
+    assert.match(String(found?.notes), /^ETCDCTL_DISCOVERY_SRV must be a domain/);
   });
 
   describe('on a control plane', () => {

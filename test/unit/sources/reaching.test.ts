@@ -9,7 +9,7 @@ import { parseConnections } from '../../../src/sources/settings/parseConnections
 import { configuredHosts } from '../../../src/sources/tunnels/ssh';
 import { Tunnels } from '../../../src/sources/tunnels/tunnels';
 import { stepLines } from '../../../src/vscode/connections/connectionSteps';
-import { clusterOfCommand } from '../../../src/vscode/connections/foundClusters';
+import { isCommand, readCommand } from '../../../src/vscode/connections/foundClusters';
 import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
 import { memoryStorage } from '../../support/memoryStorage';
 
@@ -102,7 +102,7 @@ describe('the steps of Test Connection', () => {
 });
 
 describe('Add Connection', () => {
-  it('reads a pasted command line or manifest of kube-apiserver', () => {
+  it('reads a pasted command line or manifest of kube-apiserver', async () => {
     const flags = [
       '--etcd-cafile=/pki/ca.crt',
       '--etcd-certfile=/pki/c.crt',
@@ -113,9 +113,9 @@ describe('Add Connection', () => {
     ];
     const { source, ...files } = tls;
     for (const text of [`kube-apiserver ${flags.join(' ')}`, flags.join(' - '), JSON.stringify(flags)]) {
-      assert.deepEqual(clusterOfCommand(text), { endpoints, tls: files });
+      assert.deepEqual(await readCommand(text), { draft: { endpoints, tls: files } });
     }
-    assert.equal(clusterOfCommand('kube-apiserver --etcd-servers=unix://kine.sock'), undefined);
+    assert.equal(isCommand('kube-apiserver --etcd-servers=unix://kine.sock'), false);
   });
 
   it('offers the hosts of the ssh configuration, without patterns', async () => {
