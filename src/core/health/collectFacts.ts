@@ -25,6 +25,8 @@ import { alarmType } from './members/statusAlarms';
 export interface CollectFactsOptions {
   /** Takes no sample of the keyspace, so that the facts about it are absent. */
   readonly skipsKeys?: boolean;
+  /** Omits the handshakes without a client certificate, which etcd logs as rejected. Only the checks of security require them. */
+  readonly skipsHandshakes?: boolean;
   /** Gets the copy that a full check makes of a small keyspace, so that further checks need not read it again. */
   readonly onCopy?: (copy: KeyspaceReader) => void;
   readonly signal?: AbortSignal;
@@ -56,7 +58,7 @@ const maxLightBytes = 256 * 1024;
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
 export async function collectFacts(store: EtcdReader, options: CollectFactsOptions = {}): Promise<HealthFacts> {
-  const { signal, isLight, deadlineMilliseconds = defaultDeadline } = options;
+  const { signal, isLight, skipsHandshakes, deadlineMilliseconds = defaultDeadline } = options;
   store.requireEtcd();
   throwIfAborted(signal);
   const started = performance.now();
@@ -67,7 +69,7 @@ export async function collectFacts(store: EtcdReader, options: CollectFactsOptio
   const chosen = firstOne<ReachedMember>();
   const standings = firstOne<readonly MemberStanding[]>();
   const asking = { access: store.memberAccess, deadline, signal };
-  const probing = new MemberProbing(asking);
+  const probing = new MemberProbing({ ...asking, skipsHandshakes });
   const sample = async ({ endpoint, status }: ReachedMember) => {
     // The samples would delay the reads of the members that are still being timed.
     await Promise.race([standings.wait, sleep(deadline.atMost(0))]);
@@ -122,7 +124,7 @@ export async function collectFacts(store: EtcdReader, options: CollectFactsOptio
       const [probed, flags, ports] = await Promise.all([
         probing.whole(member),
         readStartFlags(member, asking),
-        isLight ? {} : probeOtherPorts(member, asking),
+        isLight || skipsHandshakes ? {} : probeOtherPorts(member, asking),
       ]);
       return { ...probed, ...flags, ...ports };
     }),

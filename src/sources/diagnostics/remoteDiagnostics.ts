@@ -3,6 +3,7 @@
 import { throwUnless } from '../../core/base/errors';
 import { probePort } from '../../core/diagnosis/probePort';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
+import { settleAsFact } from '../../core/health/healthFacts';
 import { maxLogLines } from '../nodes/probeScript';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
 import { onlyOf, type ProgramTools } from '../tunnels/programs';
@@ -10,6 +11,8 @@ import { onlyOf, type ProgramTools } from '../tunnels/programs';
 export type Fetched = { readonly name: string; readonly text: string } | DiagnosticFile;
 
 const maxPods = 9;
+/** The time limit of finding out whether a port uses TLS, in milliseconds. */
+const maxDetection = 1500;
 
 /** Fetches the logs of the current and of the stopped container of each Pod of etcd. @throws EtcdscopeError as `listEtcdPods`. */
 export async function* podDiagnostics(
@@ -52,8 +55,18 @@ export async function endpointDiagnostics(
   const urls = endpoints.filter(url => /^https?:\/\/.*:\d+$/.test(url) && URL.canParse(url)).slice(0, maxPods);
   const probe = async (name: string, url: string, side: 'client' | 'peer') =>
     ({ name, kind: 'port', answer: await probePort(url, side, signal) }) as const;
-  const peerUrlOf = (url: string) => url.replace(/\d+$/, port => String((Number(port) % 65_535) + 1));
-  return Promise.all(
-    urls.flatMap(url => [probe(url, url, 'client'), probe(`${url} (peer port)`, peerUrlOf(url), 'peer')]),
-  );
+  const probePeer = async (url: string) => probe(`${url} (peer port)`, await guessPeerUrl(url, signal), 'peer');
+  return Promise.all(urls.flatMap(url => [probe(url, url, 'client'), probePeer(url)]));
+}
+
+/** Peers can use TLS although clients do not. The member would log plaintext on that port as a fault of a peer. */
+async function guessPeerUrl(clientUrl: string, signal: AbortSignal): Promise<string> {
+  const url = clientUrl.replace(/\d+$/, port => String((Number(port) % 65_535) + 1));
+  if (url.startsWith('https:')) {
+    return url;
+  }
+  const { detectTls } = await import('../../core/etcd');
+  const address = url.slice('http://'.length);
+  const { value: isSecure } = await settleAsFact(detectTls(address, { timeoutMilliseconds: maxDetection, signal }));
+  return isSecure ? `https://${address}` : url;
 }

@@ -10,6 +10,8 @@ export interface EtcdMember {
   readonly metricsUrl: string;
   readonly pid: number;
   readonly dataDirectory: string;
+  /** Returns the end of what the process has logged. */
+  log(): string;
   /** Ends the process at once, keeping its data. */
   kill(): Promise<void>;
   /** Asks the process to end, and so to write all that it has. */
@@ -84,6 +86,10 @@ export class Member implements EtcdMember {
 
   async terminate(): Promise<void> {
     await this.process?.terminate();
+  }
+
+  log(): string {
+    return this.running().output();
   }
 
   pause(): void {

@@ -4,5 +4,5 @@ import { collectFacts } from '../../../core/health/collectFacts';
 
 /** Returns true if the health check would find a restore that has not raised the revision. It skips the slow checks. */
 export async function hasUnraisedRestore(store: EtcdReader, signal: AbortSignal | undefined): Promise<boolean> {
-  return restoredRevision(await collectFacts(store, { signal, isLight: true })) !== undefined;
+  return restoredRevision(await collectFacts(store, { signal, isLight: true, skipsHandshakes: true })) !== undefined;
 }

@@ -40,6 +40,7 @@ export const spaceCapability: Capability<
       measureSpace(reader, { ...readOptions(context), kept, delimiter }),
       store &&
         (store.isKine ? collectKineFacts : collectFacts)(store, {
+          skipsHandshakes: true,
           signal: context.signal,
           isLight: true,
           skipsKeys: true,

@@ -4,6 +4,7 @@ import { EtcdscopeError, throwUnless } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../abort';
+import type { ReachOptions } from '../apiServer';
 import type { CallSettings, Cluster } from '../cluster';
 import { type MemberStatus, type Members, memberListMethod, statusMethod } from '../clusterMessages';
 import type { Endpoint } from '../endpoint';
@@ -69,6 +70,8 @@ export class MemberAccess {
   private readonly accepted = new Set<string>();
   /** The addresses of {@link metricsAddresses} by their URLs. They get only GET requests, and so never the token. */
   private readonly forMetrics = new Map<string, Endpoint>();
+  /** The guessed ones among them that have not shown yet that they do not use TLS. */
+  private readonly unconfirmedPlaintext = new Set<string>();
   private readonly http: HttpReader;
   private readonly intermediaries: Intermediaries;
   readonly roundTrips = new RoundTrips();
@@ -223,7 +226,11 @@ export class MemberAccess {
       metricsEndpoints.length > 0
         ? metricsEndpoints
         : usualMetricsAddresses(this.endpointOf(endpoint), own, channelOptions.transport);
+    const isGuessed = metricsEndpoints.length === 0 && own.some(({ isSecure }) => isSecure);
     for (const address of addresses) {
+      if (isGuessed && !address.isSecure && !this.forMetrics.has(address.url)) {
+        this.unconfirmedPlaintext.add(address.url);
+      }
       this.forMetrics.set(address.url, address);
     }
     return addresses.map(({ url }) => url);
@@ -233,9 +240,28 @@ export class MemberAccess {
   httpGet(endpoint: string, path: string, options: HttpOptions): Promise<HttpAnswer> {
     const target = this.forMetrics.get(endpoint) ?? this.endpointOf(endpoint);
     const { maxBytes = defaultMostBytes, isFresh } = options;
-    return withinDeadline(endpoint, options, async signal =>
-      this.http.get(await this.routed(target), path, { maxBytes, signal, isFresh }),
-    );
+    return withinDeadline(endpoint, options, async signal => {
+      const routed = await this.routed(target);
+      if (this.unconfirmedPlaintext.has(endpoint)) {
+        await this.confirmPlaintext(routed, { timeoutMilliseconds: options.timeoutMilliseconds, signal });
+      }
+      return this.http.get(routed, path, { maxBytes, signal, isFresh });
+    });
+  }
+
+  /**
+   * Tries a handshake first. etcd logs plaintext on a port with TLS as a fault, which a diagnosis would then report.
+   * @throws {EtcdscopeError} `connection.plaintextToTls`, and as {@link reach}.
+   */
+  private async confirmPlaintext(target: Target, options: ReachOptions): Promise<void> {
+    try {
+      await reach({ ...target, isSecure: true }, this.channelOptions.tls, options);
+    } catch (error) {
+      throwUnless(error, 'connection.tlsToPlaintext');
+      this.unconfirmedPlaintext.delete(target.url);
+      return;
+    }
+    throw new EtcdscopeError('connection.plaintextToTls', { endpoint: target.url });
   }
 
   /**

@@ -6,6 +6,10 @@ import { clockOffset, narrowedOffset } from './measureMember';
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */
 const maxBytes = 64 * 1024;
 
+interface ProbingOptions extends DeadlineOptions {
+  readonly skipsHandshakes?: boolean | undefined;
+}
+
 /** The facts that {@link MemberProbing} adds to those of a member. */
 export interface Probes extends Pick<MemberFacts, 'health' | 'livez' | 'readyz' | 'acceptsNoCertificate'> {
   /** Responses that contain the time of the member's clock. */
@@ -22,7 +26,7 @@ async function probeMember(
     isEndpointShared,
     metricsUrl,
   }: Pick<MemberFacts, 'isEndpointShared' | 'metricsUrl'> & { readonly endpoint: string },
-  options: DeadlineOptions,
+  options: ProbingOptions,
 ): Promise<Probes> {
   const { access, deadline, signal } = options;
   // The response to a probe does not name the member that has sent it.
@@ -34,7 +38,7 @@ async function probeMember(
         );
   const [{ livez, readyz, health }, acceptsNoCertificate] = await Promise.all([
     askProbes(get),
-    withoutCertificate(endpoint, options),
+    options.skipsHandshakes ? undefined : withoutCertificate(endpoint, options),
   ]);
   return {
     livez: probeOf(livez, endpoint, readVerbose),
@@ -121,7 +125,7 @@ export class MemberProbing {
   private readonly probes = new Map<string, Promise<Probes>>();
   private readonly completed = new Map<MemberFacts, Promise<MemberFacts>>();
 
-  constructor(private readonly options: DeadlineOptions) {}
+  constructor(private readonly options: ProbingOptions) {}
 
   begin(member: Parameters<typeof probeMember>[0]): void {
     const work = probeMember(member, this.options);
