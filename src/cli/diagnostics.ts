@@ -1,18 +1,14 @@
 /** Turns the arguments and options of a command into the diagnostic data of a diagnosis. */
 
 import { once } from 'node:events';
+import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import type { RunContext, Sources } from '../capabilities/capability';
 import { throwIfAborted } from '../core/base/errors';
+import { readLogin } from '../sources/etcdctl/givenCluster';
+import { passwordFor, readGivenForTunnel } from './etcdctlOptions';
 import type { Session } from './session';
-import {
-  chooseContext,
-  flagConnection,
-  passwordFor,
-  readLogin,
-  readSettings,
-  settingsConnection,
-} from './sourceOptions';
+import { chooseContext, flagConnection, hasEndpoints, readSettings, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const load = () => import('../sources/diagnostics');
@@ -29,30 +25,32 @@ export async function findAuditLog(paths: readonly string[], signal: AbortSignal
  * Returns what the command line names. Without any: the pipe, this machine if it has a member, or the endpoints of etcdctl's variable.
  * @throws UsageError if there is nothing.
  */
-export async function collectDiagnostics(
-  paths: readonly string[],
-  { options, signal }: Session,
-): Promise<Sources['diagnostics']> {
+export async function collectDiagnostics(paths: readonly string[], session: Session): Promise<Sources['diagnostics']> {
+  const { options, signal } = session;
+  const typed = options.endpoints ?? options.discoverySrv;
   const { connection = [], snapshot = [], wal = [], ssh: hosts = [], kubeNamespace: namespace } = options;
   const { gatherDiagnostics, probeThisMachine, sourcesOfConnection } = await load();
   const hasNoFiles = [paths, connection, snapshot, wal, hosts].every(list => list.length === 0);
   const context = hasNoFiles ? await chooseContext(options, signal) : options.kubeContext;
-  const isEmpty = hasNoFiles && (context ?? options.endpoints) === undefined;
+  const isEmpty = hasNoFiles && (context ?? typed) === undefined;
   const isOnNode = isEmpty && (await probeThisMachine(signal)) !== undefined && !(await hasPipedInput(signal));
   const isUnnamed = isEmpty && !isOnNode;
-  const readsPipe = paths.includes('-') || (isUnnamed && !process.stdin.isTTY && !process.env.ETCDCTL_ENDPOINTS);
-  if (isUnnamed && !readsPipe && !process.env.ETCDCTL_ENDPOINTS) {
+  const readsPipe = paths.includes('-') || (isUnnamed && !process.stdin.isTTY && !hasEndpoints(options));
+  if (isUnnamed && !readsPipe && !hasEndpoints(options)) {
     throw new UsageError('Name the logs and files of the members, or a node with --ssh. For examples, add --help.');
   }
   // With a tunnel, the endpoints are those of a different network.
-  const isDirect =
-    (isUnnamed && !readsPipe) || (options.endpoints !== undefined && hosts.length === 0 && context === undefined);
+  const isDirect = (isUnnamed && !readsPipe) || (typed !== undefined && hosts.length === 0 && context === undefined);
+  if (isDirect || connection.length + hosts.length > 0) {
+    session.reviewSettings();
+  }
   const connections = await Promise.all([
     ...connection.map(name => settingsConnection(name, options)),
     ...(isDirect ? [flagConnection(options, signal)] : []),
   ]);
   const reached = connections.map(sourcesOfConnection);
-  const { tls, username } = (connections.length === 1 && connections[0]) || readLogin(name => options[name]);
+  const { tls, username } =
+    (connections.length === 1 && connections[0]) || readLogin(readGivenForTunnel(options), resolve);
   const sources = {
     isOnNode,
     login: { tls, username, password: passwordFor({ username }, options) },
@@ -69,19 +67,18 @@ export async function collectDiagnostics(
  * Returns the machines of `--ssh`, or else this one. The caller closes them.
  * @throws UsageError if the options name a cluster in any other way, or if this machine has no member.
  */
-export async function openNamedNodes({
-  options,
-  signal,
-}: Session): Promise<Sources['nodes'] & { close(): Promise<void> }> {
-  const { ssh: hosts = [], connection, snapshot, wal, endpoints, kubeContext } = options;
+export async function openNamedNodes(session: Session): Promise<Sources['nodes'] & { close(): Promise<void> }> {
+  const { options, signal } = session;
+  const { ssh: hosts = [], connection, snapshot, wal, endpoints, discoverySrv, kubeContext } = options;
   const { openNodes, probeThisMachine } = await load();
-  if ((connection ?? snapshot ?? wal ?? endpoints ?? kubeContext) !== undefined) {
+  if ((connection ?? snapshot ?? wal ?? endpoints ?? discoverySrv ?? kubeContext) !== undefined) {
     throw new UsageError('A repair takes its nodes from --ssh, and a backup from --from. Give no other source.');
   }
   if (hosts.length === 0 && !(await probeThisMachine(signal))) {
     throw new UsageError('Name each control plane node with --ssh, or run this as root on one of them.');
   }
-  const login = readLogin(name => options[name]);
+  session.reviewSettings();
+  const login = readLogin(readGivenForTunnel(options), resolve);
   const entries = (await readSettings(options)).files.flatMap(file => file.entries);
   return openNodes({ hosts, login: { ...login, password: passwordFor(login, options) }, connections: () => entries });
 }

@@ -141,6 +141,7 @@ ${program.options
   .join('\n')}
 
 The options of etcdctl can also be variables, such as ETCDCTL_ENDPOINTS.
+Its other global options work too, or a message says why not.
 
 Exit codes:
   0  good

@@ -4,8 +4,10 @@ import type { BackupSource } from '../capabilities/backups/check/backupAccess';
 import type { ClusterSource } from '../capabilities/source';
 import { throwIfUnexpected } from '../core/base/errors';
 import { pipeName } from '../core/base/remotePath';
+import { readUser } from '../sources/etcdctl/givenSettings';
+import { passwordFor, readGiven } from './etcdctlOptions';
 import type { Session } from './session';
-import { flagOf, passwordFor, readLogin, settingsConnection, usesDefaultEndpoint } from './sourceOptions';
+import { settingsConnection, usesDefaultEndpoint } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /**
@@ -29,7 +31,7 @@ export async function openNamedBackups(paths: readonly string[], { options, sour
     const { plainSentence } = await import('../report/errors/plainSentence');
     return locations.length > 0 ? plainSentence(error, sources) : Promise.reject(error);
   };
-  const { username = connection?.username } = readLogin(flag => flagOf(options, flag));
+  const { username = connection?.username } = readUser(readGiven(options));
   const { openBackupAccess } = await import('../sources/backups');
   return {
     locations,

@@ -3,21 +3,22 @@ import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Source } from '../capabilities/source';
 import { getOrCreate } from '../core/base/collections';
-import { EtcdscopeError, hasCode } from '../core/base/errors';
+import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
 import { isElsewhere, pipeName } from '../core/base/remotePath';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
+import { defaultEndpoint } from '../sources/etcdctl/givenCluster';
+import { readUser } from '../sources/etcdctl/givenSettings';
 import type { TemporaryFolder } from '../sources/files/temporaryFolder';
 import { openClusterSource } from '../sources/openCluster';
 import { findProtection } from '../sources/settings/protection';
+import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
 import {
   flagConnection,
   namesCluster,
-  passwordFor,
   readSettings,
   type SourceOptions,
   settingsConnection,
-  timeoutOf,
   usesDefaultEndpoint,
 } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
@@ -47,6 +48,8 @@ export class OpenedSources {
     private readonly options: SourceOptions,
     private readonly terminal: Pick<Terminal, 'askSecret'>,
     private readonly signal: AbortSignal,
+    /** Called before the settings of etcdctl are used. */
+    private readonly reviewSettings = () => {},
   ) {}
 
   /** Opens what the options name: files, a connection of VS Code, the cluster that etcdctl would use, or else the member of this machine. */
@@ -59,28 +62,50 @@ export class OpenedSources {
     if (files.length > 0) {
       return this.files(files, skipsDigest);
     }
+    this.reviewSettings();
     const [name] = connection;
-    const given = await (name === undefined
-      ? flagConnection(this.options, this.signal)
-      : settingsConnection(name, this.options));
     const use = { isReadOnly, isMain: true };
+    if (name !== undefined) {
+      return this.cluster(await settingsConnection(name, this.options), use);
+    }
+    return usesDefaultEndpoint(this.options)
+      ? this.defaultCluster(use)
+      : this.cluster(await flagConnection(this.options, this.signal), use);
+  }
+
+  /** Opens the default endpoint of etcdctl, or else the member of this machine. */
+  private async defaultCluster(use: ClusterUse): Promise<Source> {
+    const { username } = readUser(readGiven(this.options));
+    // The files come first: etcd logs every connection without its certificates, and a diagnosis reads that log.
+    const { findLocalConnection } = await import('../sources/diagnostics');
+    // A container without a shell cannot be probed, but it can dial.
+    const found = await findLocalConnection(this.signal).catch(error => void throwUnless(error, 'file.unreadable'));
+    const local = found && mayUseInstead(found, username, use.isReadOnly) && { id: 'cluster', username, ...found };
+    if (local && local.endpoints[0] === `https://${defaultEndpoint}`) {
+      try {
+        return await this.cluster(local, use);
+      } catch (error) {
+        // The member is stopped, and a different etcd has its port.
+        throwUnless(error, 'connection.tlsToPlaintext');
+      }
+    }
+    const given = await flagConnection(this.options, this.signal);
     try {
       return await this.cluster(given, use);
     } catch (error) {
-      const isMissed = hasCode(error, 'connection.plaintextToTls', 'connection.refused');
-      const maySearch = isMissed && name === undefined && usesDefaultEndpoint(this.options);
-      const local = maySearch && (await (await import('../sources/diagnostics')).findLocalConnection(this.signal));
-      if (!local || !mayUseInstead(local, given, isReadOnly)) {
+      const isMissed = hasCode(error, 'connection.refused', 'tls.unknownAuthority', 'tls.wrongHost');
+      if (!local || !isMissed) {
         throw error;
       }
-      return this.cluster({ ...given, ...local }, use);
+      return this.cluster(local, use);
     }
   }
 
   /** Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and logs that complete it. */
   async named([name = '', ...others]: readonly string[]): Promise<Source> {
     if (name === clusterOfOptions || /^https?:\/\//.test(name)) {
-      const options = name === clusterOfOptions ? this.options : { ...this.options, endpoints: name };
+      const options = name === clusterOfOptions ? this.options : { ...this.options, endpoints: name, discoverySrv: '' };
+      this.reviewSettings();
       return this.cluster(await flagConnection(options, this.signal), {
         isReadOnly: true,
         isMain: name === clusterOfOptions,
@@ -150,7 +175,7 @@ export class OpenedSources {
       const opened = await openClusterSource(
         isReadOnly ? { ...configuration, readOnly: true } : configuration,
         { password, passphrase },
-        { signal: this.signal, callTimeoutSeconds: timeoutOf(this.options) },
+        { signal: this.signal, ...readTimeouts(this.options) },
       );
       return this.own({ ...opened, configuration });
     };
@@ -209,8 +234,8 @@ export class OpenedSources {
 /** A password goes only to a member that its CA vouches for, and a change to no other address than the one that the user expects. */
 function mayUseInstead(
   { endpoints: [endpoint = ''], tls }: Pick<ConnectionConfiguration, 'endpoints' | 'tls'>,
-  given: ConnectionConfiguration,
+  username: string | undefined,
   isReadOnly: boolean,
 ): boolean {
-  return (!given.username || tls?.caFile !== undefined) && (isReadOnly || endpoint.endsWith(`//${given.name}`));
+  return (!username || tls?.caFile !== undefined) && (isReadOnly || endpoint.endsWith(`//${defaultEndpoint}`));
 }

@@ -11,6 +11,7 @@ import { textOfReport } from '../report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand, outputsOf } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { defineDecode } from './decodeCommand';
+import { addHiddenFlags, spellOutSwitches } from './etcdctlOptions';
 import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
 import { exitCodes, Session } from './session';
 import { readSettings } from './sourceOptions';
@@ -43,12 +44,9 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
 ];
 
-function refuseInsecure(value: unknown): void {
-  if (value !== 'false') {
-    throw new UsageError(
-      'etcdscope always verifies the server. Give its CA with --cacert (kubeadm: /etc/kubernetes/pki/etcd/ca.crt), and a name in its certificate with --tls-server-name. Or use --ssh NODE, which finds both.',
-    );
-  }
+/** As in etcdctl, each `--endpoints` adds to the list. */
+function addToList(value: string, list: string | undefined): string {
+  return list === undefined ? value : `${list},${value}`;
 }
 
 function formatHelp(command: Command, help: Help): string {
@@ -63,7 +61,8 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .helpCommand(false)
     .configureHelp({ formatHelp, subcommandTerm: command => command.name() })
     .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => terminal.text.columns ?? 80 })
-    .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379')
+    .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379', addToList)
+    .option('-d, --discovery-srv <domain>', 'A domain whose SRV records name the members.')
     .option('--metrics-endpoints <urls>', 'Their --listen-metrics-urls, if the usual ports serve no metrics.')
     .option('--cacert <file>', 'The certificate of the CA.')
     .option('--cert <file>', 'The client certificate.')
@@ -72,7 +71,6 @@ function createProgram(session: Session): { readonly program: Command; readonly 
       '--tls-server-name <name>',
       'The name in the certificate of the server, if it is not the host of the endpoint.',
     )
-    .addOption(new Option('--insecure-skip-tls-verify [value]').hideHelp())
     .option('--user <name[:password]>', 'The user. Without a password, it is asked for.')
     .option('--password <text>', 'The password. Prefer ETCDCTL_PASSWORD: other users can see options.')
     .option(
@@ -111,8 +109,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--command-timeout <duration>', 'The time limit of each call. Default: 10s')
     .option('--settings <file>', 'The settings.json of VS Code, if it is not in its usual place.')
     .option('--dry-run', 'Changes nothing, and writes no file.')
-    .on('option:insecure-skip-tls-verify', refuseInsecure)
-    .hook('preAction', () => {
+    .hook('preAction', (_, command) => {
       const { context, kubeconfig, kubeContext = context, ...options } = program.opts();
       if (context !== undefined && context !== kubeContext) {
         throw new UsageError('Give only one of --context and --kube-context.');
@@ -127,8 +124,15 @@ function createProgram(session: Session): { readonly program: Command; readonly 
       if (kubeconfig !== undefined) {
         process.env.KUBECONFIG = resolve(kubeconfig);
       }
-      session.options = { ...options, kubeContext, usesKubectl: isKubectlPlugin || kubeconfig !== undefined };
+      const sendsPassword = command.parent?.name() === 'access' && command.name() !== 'show';
+      session.options = {
+        ...options,
+        kubeContext,
+        usesKubectl: isKubectlPlugin || kubeconfig !== undefined,
+        sendsPassword,
+      };
     });
+  addHiddenFlags(program);
   const definitions = new Map<Command, () => Promise<void>>();
   const defineUsed = async (_: Command, command: Command) => definitions.get(command)?.();
   program.hook('preSubcommand', defineUsed);
@@ -191,7 +195,7 @@ export async function runProgram(given: readonly string[]): Promise<void> {
     // The help of a group lists its commands with their descriptions.
     const listed = [...definitions].filter(([{ parent }]) => !isComplete && words.includes(parent?.name() ?? ''));
     await Promise.all(listed.map(([, define]) => define()));
-    await program.parseAsync(await spellOutWriteOut(words), { from: 'user' });
+    await program.parseAsync(await spellOutWriteOut(spellOutSwitches(words)), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) {
       await session.fail(error);

@@ -31,6 +31,7 @@ export async function serveMcp(
 ): Promise<void> {
   // An agent passes on the environment of whichever shell has started it.
   session.options = { ...session.options, ignoresVariables: true };
+  session.reviewSettings();
   const { options, signal } = session;
   // The standard input carries the protocol, so the server cannot ask for passwords.
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);

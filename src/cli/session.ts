@@ -4,8 +4,11 @@ import { errorAbout } from '../capabilities/errorAbout';
 import type { Source } from '../capabilities/source';
 import { emptyBytes } from '../core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
+import { isLoopback } from '../core/base/loopback';
 import { shortened } from '../report/messageText';
+import { SettingError } from '../sources/etcdctl/givenSettings';
 import { removeLeftovers } from '../sources/files/temporaryFolder';
+import { reviewOptions } from './etcdctlOptions';
 import { OpenedSources } from './openedSources';
 import type { SourceOptions } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
@@ -42,6 +45,7 @@ export class Session {
   private readonly disposables: { dispose(): void }[] = [];
   private opened: OpenedSources | undefined;
   private isInterrupted = false;
+  private areSettingsReviewed = false;
   readonly signal = this.controller.signal;
   /** If the reader of the output exits, the command stops, unless it is changing a cluster: that would leave the change half done. */
   readonly terminal = new Terminal(() => this.isChanging || this.controller.abort());
@@ -60,8 +64,16 @@ export class Session {
   }
 
   get sources(): OpenedSources {
-    this.opened ??= new OpenedSources(this.options, this.terminal, this.signal);
+    this.opened ??= new OpenedSources(this.options, this.terminal, this.signal, () => this.reviewSettings());
     return this.opened;
+  }
+
+  /** Names the settings of etcdctl that have no effect, once. Call it before a cluster is opened. @throws SettingError for one that is refused. */
+  reviewSettings(): void {
+    if (!this.areSettingsReviewed) {
+      reviewOptions(this.options).forEach(this.terminal.warn);
+      this.areSettingsReviewed = true;
+    }
   }
 
   /** Returns what decrypts and encrypts the values of a connection. */
@@ -101,8 +113,8 @@ export class Session {
         : undefined;
     const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
     const { plainSentence } = await import('../report/errors/plainSentence');
-    const sentence = error instanceof UsageError ? error.message : plainSentence(named, { all });
-    const message = [sentence, hints[code as ErrorCode]].join(' ').trim();
+    const sentence = isUsageError(error) ? error.message : plainSentence(named, { all });
+    const message = [sentence, describeProxy(error), hints[code as ErrorCode]].filter(Boolean).join(' ');
     this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);
     this.exitCode = chooseExitCode(code);
   }
@@ -137,7 +149,28 @@ function classifyError(error: unknown): ErrorCode | 'usage' | 'internal' {
   if (isEtcdscopeError(error)) {
     return error.code;
   }
-  return error instanceof UsageError ? 'usage' : 'internal';
+  return isUsageError(error) ? 'usage' : 'internal';
+}
+
+function isUsageError(error: unknown): error is Error {
+  return error instanceof UsageError || error instanceof SettingError;
+}
+
+/** etcdctl dials through this proxy, unless the member is on this machine (grpc/grpc-go, Documentation/proxy.md). */
+function describeProxy(error: unknown): string | undefined {
+  const variable = ['HTTPS_PROXY', 'https_proxy'].find(name => process.env[name]);
+  const isUnreached = hasCode(
+    error,
+    'connection.refused',
+    'connection.hostNotFound',
+    'connection.unreachable',
+    'connection.timeout',
+  );
+  const url = isUnreached && error.facts.program === undefined ? String(error.facts.endpoint) : '';
+  const host = /^https?:\/\/\[?(.*?)\]?:\d+$/.exec(url)?.[1];
+  return variable && host && !isLoopback(host)
+    ? `etcdscope does not use ${variable}. If this machine cannot reach the cluster directly, use --ssh.`
+    : undefined;
 }
 
 function chooseExitCode(code: ErrorCode | 'usage' | 'internal'): number {

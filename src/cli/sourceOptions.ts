@@ -2,13 +2,23 @@
 
 import { resolve } from 'node:path';
 import { parseEndpoints } from '../core/etcd/endpoint';
+import { firstThat } from '../core/health/members/deadline';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shortened } from '../report/messageText';
+import {
+  defaultEndpoint,
+  findTlsSetting,
+  isSchemeUnknown,
+  readEndpoints,
+  readLogin,
+} from '../sources/etcdctl/givenCluster';
+import type { Flags } from '../sources/etcdctl/givenSettings';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { readUserSettings, type UserSettings } from '../sources/settings/userSettings';
+import { readGiven, readGivenForTunnel } from './etcdctlOptions';
 import { UsageError } from './terminal';
 
-export interface SourceOptions {
+export interface SourceOptions extends Flags {
   readonly connection?: readonly string[];
   readonly snapshot?: readonly string[];
   readonly wal?: readonly string[];
@@ -17,27 +27,15 @@ export interface SourceOptions {
   readonly kubeNamespace?: string;
   /** True if the current context of kubectl is the default source, instead of the variables of etcdctl. */
   readonly usesKubectl?: boolean;
-  readonly endpoints?: string;
   readonly metricsEndpoints?: string;
-  readonly cacert?: string;
-  readonly cert?: string;
-  readonly key?: string;
   readonly tlsServerName?: string;
   readonly consistency?: 'l' | 's';
-  readonly user?: string;
-  readonly password?: string;
-  readonly commandTimeout?: string;
   readonly encryptionConfiguration?: string;
   readonly settings?: string;
-  /** True if only a password may come from the variables of etcdctl. */
+  /** True if the command sends the password of a user that it adds or changes. */
+  readonly sendsPassword?: boolean;
+  /** True if only a password and time limits may come from the variables of etcdctl. */
   readonly ignoresVariables?: boolean;
-}
-
-type EtcdctlFlag = 'endpoints' | 'cacert' | 'cert' | 'key' | 'user' | 'password';
-
-export function flagOf(options: SourceOptions, name: EtcdctlFlag): string | undefined {
-  const isIgnored = options.ignoresVariables && name !== 'password';
-  return options[name] ?? ((!isIgnored && process.env[`ETCDCTL_${name.toUpperCase()}`]) || undefined);
 }
 
 export async function readSettings({ settings }: SourceOptions): Promise<UserSettings> {
@@ -45,8 +43,8 @@ export async function readSettings({ settings }: SourceOptions): Promise<UserSet
 }
 
 /** Returns true if an option names a cluster that is not in the settings. */
-export function namesCluster({ endpoints, ssh, kubeContext }: SourceOptions): boolean {
-  return (endpoints ?? ssh ?? kubeContext) !== undefined;
+export function namesCluster({ endpoints, discoverySrv, ssh, kubeContext }: SourceOptions): boolean {
+  return (endpoints ?? discoverySrv ?? ssh ?? kubeContext) !== undefined;
 }
 
 /** Returns the context of kubectl to connect through, if any. @throws UsageError if one is required, and none is set. */
@@ -69,14 +67,19 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   if (otherHosts.length > 0) {
     throw new UsageError('Give --ssh only once. One node leads to all members.');
   }
-  // With a tunnel, the ETCDCTL variables are ignored: they describe a cluster that this machine reaches directly.
-  const flag = (name: EtcdctlFlag) => ((ssh ?? context) === undefined ? flagOf(options, name) : options[name]);
-  const login = readLogin(flag);
-  const typed = flag('endpoints');
-  const name = typed ?? '127.0.0.1:2379';
-  const endpoints = parseEndpoints(name.split(','), (login.tls ?? options.tlsServerName) !== undefined).map(
+  const isDirect = (ssh ?? context) === undefined;
+  const settings = isDirect ? readGiven(options) : readGivenForTunnel(options);
+  const { tlsServerName: serverName, sendsPassword } = options;
+  const login = readLogin(settings, resolve);
+  const typed = settings.discoverySrv?.value || settings.endpoints?.value;
+  const name = typed ?? defaultEndpoint;
+  const urls = await readEndpoints(settings, { resolvePath: resolve, sendsPassword, serverName, signal });
+  let endpoints: readonly string[] = parseEndpoints(urls, (login.tls ?? serverName) !== undefined).map(
     ({ url }) => url,
   );
+  if (isDirect && serverName === undefined && isSchemeUnknown(settings)) {
+    endpoints = await withDetectedScheme(endpoints, signal);
+  }
   const given = { ...(typed && { endpoints }), ...login };
   if (ssh !== undefined && context !== undefined) {
     throw new UsageError('Give only one of --ssh and --kube-context.');
@@ -90,32 +93,33 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
     : (await finders()).connectionThroughKubectl({ context, ...(namespace && { namespace }) }, { given, signal });
 }
 
-/** Returns the certificates and the user in the flags of etcdctl. */
-export function readLogin(
-  flag: (name: EtcdctlFlag) => string | undefined,
-): Pick<ConnectionConfiguration, 'tls' | 'username'> {
-  const [caFile, certificateFile, keyFile] = (['cacert', 'cert', 'key'] as const).map(name => {
-    const path = flag(name);
-    return path && resolve(path);
-  });
-  const tls = { ...(caFile && { caFile }), ...(certificateFile && { certificateFile }), ...(keyFile && { keyFile }) };
-  const [username] = flag('user')?.split(':') ?? [];
-  return { ...(Object.keys(tls).length > 0 && { tls }), ...(username && { username }) };
+/** The time limit of finding out whether a member uses TLS, in milliseconds. */
+const maxDetection = 1500;
+
+/**
+ * Returns unencrypted endpoints as `https` if the first one that answers uses TLS. etcd logs plaintext on such a port as a fault, which a
+ * diagnosis would then report.
+ */
+async function withDetectedScheme(endpoints: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
+  const { detectTls } = await import('../core/etcd');
+  const answered = new AbortController();
+  const reaching = { timeoutMilliseconds: maxDetection, signal: AbortSignal.any([signal, answered.signal]) };
+  const addresses = endpoints.map(url => url.slice('http://'.length));
+  const answers = addresses.map(address => detectTls(address, reaching));
+  const isSecure = await firstThat(answers, answer => answer !== undefined).finally(() => answered.abort());
+  return isSecure ? addresses.map(address => `https://${address}`) : endpoints;
+}
+
+/** Returns true if an option or a variable names the endpoints. */
+export function hasEndpoints(options: SourceOptions): boolean {
+  const { endpoints, discoverySrv } = readGiven(options);
+  return (endpoints ?? discoverySrv) !== undefined;
 }
 
 /** Returns true if neither an option nor a variable says where the cluster is, or with which certificates it is reached. */
 export function usesDefaultEndpoint(options: SourceOptions): boolean {
-  const isGiven = (['endpoints', 'cacert', 'cert', 'key'] as const).some(name => flagOf(options, name));
+  const isGiven = hasEndpoints(options) || findTlsSetting(readGiven(options)) !== undefined;
   return !isGiven && !namesCluster(options) && !options.usesKubectl;
-}
-
-/** Returns the password for a connection. A password that was given together with a user name applies only to that user. */
-export function passwordFor(
-  { username }: Pick<ConnectionConfiguration, 'username'>,
-  options: SourceOptions,
-): string | undefined {
-  const [user, password] = flagOf(options, 'user')?.split(/:(.*)/s) ?? [];
-  return user !== undefined && user !== username ? options.password : (password ?? flagOf(options, 'password'));
 }
 
 /**
@@ -133,17 +137,4 @@ export async function settingsConnection(name: string, options: SourceOptions): 
     );
   }
   return found;
-}
-
-/**
- * Returns the time limit of a call, in seconds. Like etcdctl, this accepts a duration such as `30s`.
- * @throws UsageError.
- */
-export function timeoutOf({ commandTimeout = process.env.ETCDCTL_COMMAND_TIMEOUT || '10s' }: SourceOptions): number {
-  const [, number, unit = 's'] = /^(\d{1,6}(?:\.\d+)?)(ms|s|m|h)?$/.exec(commandTimeout) ?? [];
-  const seconds = Number(number) * ({ ms: 0.001, s: 1, m: 60, h: 3600 }[unit] ?? 1);
-  if (!(seconds > 0 && seconds <= 86_400)) {
-    throw new UsageError('--command-timeout must be a duration of up to a day, such as 30s.');
-  }
-  return seconds;
 }

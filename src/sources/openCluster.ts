@@ -9,6 +9,7 @@ import type { ProgramTools } from './tunnels/programs';
 export interface ClusterOpening {
   readonly signal?: AbortSignal;
   readonly callTimeoutSeconds?: number;
+  readonly dialTimeoutSeconds?: number | undefined;
   /** For a connection that uses ssh, kubectl or talosctl. */
   readonly programs?: ProgramTools;
 }
@@ -23,7 +24,12 @@ export type ClusterSecrets = { readonly [Kind in SecretKind]?: string | undefine
 export async function openClusterSource(
   configuration: ConnectionConfiguration,
   { password = '', passphrase }: ClusterSecrets = {},
-  { signal = new AbortController().signal, callTimeoutSeconds = 10, programs = {} }: ClusterOpening = {},
+  {
+    signal = new AbortController().signal,
+    callTimeoutSeconds = 10,
+    dialTimeoutSeconds,
+    programs = {},
+  }: ClusterOpening = {},
 ): Promise<ClusterSource & Pick<OpenedConnection, 'close'>> {
   const { openEtcd } = await import('../core/etcd');
   const open = createOpenConnection({
@@ -33,6 +39,7 @@ export async function openClusterSource(
     maySendPassword: async () => true,
     onSecretProved: () => undefined,
     callTimeoutSeconds: () => callTimeoutSeconds,
+    dialTimeoutSeconds,
     remoteTools: async () => programs,
   });
   const { source, close } = await open(configuration, { signal });

@@ -32,6 +32,8 @@ export interface OpeningTools {
   /** Called when a secret that the user entered was accepted. The result is not awaited. */
   onSecretProved(configuration: ConnectionConfiguration, kind: SecretKind, secret: string): void;
   callTimeoutSeconds(): number;
+  /** The time limit of connecting to one member, if the user has chosen one. */
+  readonly dialTimeoutSeconds?: number | undefined;
   /** Called for a connection with tunnels, or with certificates that are not on this machine. */
   remoteTools?(configuration: ConnectionConfiguration): Promise<RemoteTools>;
 }
@@ -112,7 +114,7 @@ function opening(tools: OpeningTools, { transport, credentials }: RemoteAccess):
             auth: { username: configuration.username, password: password ?? '' },
           }),
           readOnly: configuration.readOnly ?? false,
-          timeouts: timeoutsOf(tools.callTimeoutSeconds() * 1000),
+          timeouts: chooseTimeouts(tools),
           signal,
           history,
           etcdPrefixes,
@@ -152,8 +154,10 @@ function secretAskedBy(
 }
 
 /** The setting applies to every call. Connecting to a member has a shorter timeout, so that the next member is tried in time. */
-function timeoutsOf(milliseconds: number): Timeouts {
-  return { connect: Math.min(milliseconds, maxMillisecondsToDial), call: milliseconds, range: milliseconds };
+function chooseTimeouts(tools: OpeningTools): Timeouts {
+  const call = tools.callTimeoutSeconds() * 1000;
+  const connect = tools.dialTimeoutSeconds ? tools.dialTimeoutSeconds * 1000 : Math.min(call, maxMillisecondsToDial);
+  return { connect, call, range: call };
 }
 
 /**

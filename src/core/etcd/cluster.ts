@@ -308,7 +308,9 @@ export class Cluster {
 
   /** Returns a new token. Sends none: etcd 3.4 refuses even this call with one that a new password has made invalid. */
   signIn({ username, password }: Credentials): Promise<string> {
-    const settings = { timeoutMilliseconds: this.callMilliseconds, facts: { username } };
+    // As in etcdctl, `name:password` is a name if a second password is given.
+    const facts = { username: username.replace(/:.*/s, ':…') };
+    const settings = { timeoutMilliseconds: this.callMilliseconds, facts };
     const request = { name: username, password };
     return tryMembers(this.order.members, { ...settings, isWrite: false }, (channel, canMove) =>
       this.prefer(channel, true, () =>

@@ -447,7 +447,7 @@ describe('the command line', function () {
       const compared = await run(['diff', 'other', ...options.slice(1), '--settings', settings], {
         ETCDCTL_USER: 'root:pass:word',
       });
-      assert.match(compared.stderr, /^'other' requires the password of root/);
+      assert.match(compared.stderr, /^'other' requires the password of root/m);
       assert.equal((await run(options, { ETCDCTL_USER: 'root:pass:word' })).code, 0);
     } finally {
       await secured.stop();

@@ -26,8 +26,9 @@ const rows: readonly (readonly [line: string, expected: Expectation])[] = [
   ['-d example SSL_CERT_FILE=ca.crt --user=root:secret', connects],
   ['-d example', fails(/--cacert/)],
   ['-d both.test --cacert=ca.crt', connects],
-  [`-d ${member} --insecure-discovery=false --cacert=ca.crt --user=root:secret`, connects],
-  ['-d example ETCDCTL_INSECURE_DISCOVERY=false --cacert=ca.crt', fails(/is not valid for example/)],
+  // The guide of etcd says that the domain is then verified. gRPC replaces that name with the target.
+  [`-d ${member} --insecure-discovery=false --cacert=ca.crt`, fails(/outside elsewhere\.example/)],
+  ['-d example ETCDCTL_INSECURE_DISCOVERY=false --cacert=ca.crt', connects],
   ['-d plain.test --insecure-discovery=false', fails(/without TLS.*--insecure-discovery/)],
   ['-d plain.test --endpoints={dead}', refused(/only one of --endpoints and --discovery-srv/)],
   ['-d plain.test ETCDCTL_ENDPOINTS={dead}', { result: 'connects', warning: /ETCDCTL_ENDPOINTS has no effect/ }],
