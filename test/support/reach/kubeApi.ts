@@ -224,6 +224,26 @@ export function pod(
   };
 }
 
+/** Returns the mirror Pod of an etcd that runs on a control plane node, and mounts a path of that node. */
+export function staticEtcdPod(node: string, path = '/etc/kubernetes/pki/etcd'): KubeObject {
+  return {
+    kind: 'Pod',
+    metadata: {
+      name: `etcd-${node}`,
+      namespace: 'kube-system',
+      labels: { component: 'etcd' },
+      annotations: { 'kubernetes.io/config.mirror': 'c265' },
+      ownerReferences: [{ kind: 'Node', name: node }],
+    },
+    spec: {
+      nodeName: node,
+      containers: [{ name: 'etcd', command: ['etcd', '--advertise-client-urls=https://192.0.2.7:2379'] }],
+      volumes: [{ name: 'etcd-certs', hostPath: { path } }],
+    },
+    status: { phase: 'Running' },
+  };
+}
+
 export function secret(place: string, data: Record<string, string | undefined>): KubeObject {
   const [namespace = '', name = ''] = place.split('/');
   const encoded = Object.entries(data).map(([field, text = '']) => [field, btoa(text)]);
