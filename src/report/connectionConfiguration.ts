@@ -3,7 +3,7 @@ import type { EncryptionPolicy } from '../core/encryption/audit/policy';
 export const connectionColors = ['red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof connectionColors)[number];
 
-export const certificateSources = ['ssh', 'kubectl', 'talosctl'] as const;
+export const certificateSources = ['ssh', 'kubectl', 'pod', 'talosctl'] as const;
 
 export interface EtcdPods {
   readonly context: string;
@@ -12,6 +12,8 @@ export interface EtcdPods {
   readonly selector: string;
   /** `secret/NAME/KEY` with the password of the connection's user. */
   readonly passwordFrom?: string;
+  /** The image of the Pod that reads the certificates of a node. It must have `sleep` and `cat`. */
+  readonly podImage?: string;
 }
 
 /** An entry of the setting `etcdscope.connections`, or an open snapshot file. Does not contain secrets. */
@@ -33,7 +35,8 @@ export interface ConnectionConfiguration {
   readonly tls?: {
     /**
      * The program that reads the certificates. For `ssh`, the paths are those of the host. For `kubectl`, they are
-     * `secret/NAME/KEY` or `configmap/NAME/KEY`. `talosctl` requires none.
+     * `secret/NAME/KEY` or `configmap/NAME/KEY`. `talosctl` requires none. For `pod`, a short-lived Pod reads them on a
+     * node, and only the usual paths of kubeadm, minikube and RKE2 are accepted.
      */
     readonly source?: (typeof certificateSources)[number];
     readonly caFile?: string;

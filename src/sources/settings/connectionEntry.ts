@@ -43,7 +43,7 @@ const idPattern = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
 const tlsFiles = ['caFile', 'certificateFile', 'keyFile'] as const;
 const tlsFields: readonly string[] = [...tlsFiles, 'serverName', 'source'];
-const podFields = ['context', 'namespace', 'selector', 'passwordFrom'];
+const podFields = ['context', 'namespace', 'selector', 'passwordFrom', 'podImage'];
 const entryFields: readonly string[] = [
   'id',
   'name',
@@ -110,7 +110,8 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
   // Their names are checked before a program gets them.
   const ssh = reader.text('ssh');
   const kubectl = reader.has('kubectl') ? parsePods(entry.kubectl, `${path}.kubectl`, report) : undefined;
-  if ((kubectl && ssh !== undefined) || (tls.source && tls.source !== 'talosctl' && !reader.has(tls.source))) {
+  const canRead = { ssh: ssh !== undefined, kubectl, pod: kubectl && !kubectl.passwordFrom, talosctl: true };
+  if ((kubectl && ssh !== undefined) || (tls.source && !canRead[tls.source])) {
     report(path, 'unclearWay', true);
   }
   const username = reader.text('username');
@@ -268,12 +269,14 @@ function defaultSchemeOf(endpoints: readonly unknown[], tls: unknown): Scheme {
 
 function parsePods(value: unknown, path: string, report: Report): EtcdPods {
   const reader = new FieldReader(isRecord(value) ? value : {}, path, report);
-  const [context = '', namespace = '', selector = '', passwordFrom] = podFields.map(field => reader.text(field));
+  const [context = '', namespace = '', selector = '', passwordFrom, podImage] = podFields.map(field =>
+    reader.text(field),
+  );
   if (!(context && namespace && selector)) {
     report(path, 'unclearWay', true);
   }
   reader.reportUnknown(podFields);
-  return { context, namespace, selector, ...(passwordFrom && { passwordFrom }) };
+  return { context, namespace, selector, ...(passwordFrom && { passwordFrom }), ...(podImage && { podImage }) };
 }
 
 type Tls = NonNullable<ConnectionConfiguration['tls']>;

@@ -42,7 +42,7 @@ export async function connectionThroughKubectl(
   const found = all.filter(each => name === undefined || each.name === name);
   const names = found.map(each => each.name);
   const only = onlyOf(found, names, destination);
-  if (only.nodes && !given?.tls) {
+  if (only.nodes && !only.reach.tls && !given?.tls) {
     throw programError(destination, 'onlyOnNode');
   }
   return connectionOf(only, `${namespace}/${only.name}`, options);

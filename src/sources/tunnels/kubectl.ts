@@ -36,13 +36,26 @@ const reasons: Invocation['reasons'] = [
 /** A context and a namespace. Without a namespace, it means all namespaces. */
 export type Scope = { readonly context: string; readonly namespace?: string | undefined };
 
-function invocation({ context, namespace }: Scope, args: readonly string[]): Invocation {
+/**
+ * Returns a call of kubectl in a context and a namespace.
+ * @param ownReasons The messages of this call, which count before those that every call can have.
+ */
+export function invocation(
+  { context, namespace }: Scope,
+  args: readonly string[],
+  ownReasons: Invocation['reasons'] = [],
+): Invocation {
   const scope = [
     `--context=${checkedName('kubectl', context, contextGrammar)}`,
     namespace === undefined ? '--all-namespaces' : `--namespace=${checkedName('kubectl', namespace, nameGrammar)}`,
   ];
   const [verb = '', ...rest] = args;
-  return { program: 'kubectl', target: context, reasons, args: () => [verb, ...scope, ...rest] };
+  return {
+    program: 'kubectl',
+    target: context,
+    reasons: [...ownReasons, ...reasons],
+    args: () => [verb, ...scope, ...rest],
+  };
 }
 
 /** Returns the contexts of the user's kubeconfig. Connects to none of them. */
@@ -108,7 +121,12 @@ export function readPodLog(
   );
 }
 
-async function listPods(scope: EtcdPods, tools: ProgramTools, signal: AbortSignal): Promise<readonly JsonValue[]> {
+/** Returns the Pods of a connection, as JSON of any shape. */
+export async function listPods(
+  scope: EtcdPods,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<readonly JsonValue[]> {
   const selector = `--selector=${checkedName('kubectl', scope.selector, selectorGrammar)}`;
   return listAt(await readJson(invocation(scope, ['get', '--output=json', selector, 'pods']), tools, signal), 'items');
 }

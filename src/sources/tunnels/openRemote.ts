@@ -4,6 +4,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/error
 import type { Transport } from '../../core/etcd';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
+import { type PodApprover, readThroughPod } from './certificatePod';
 import { kubectlForwarder, readReferences } from './kubectl';
 import { type Reach, readOnHost } from './nodeFinder';
 import { checkedName, type Invocation, type ProgramTools, programError, readJson, textOrEmpty } from './programs';
@@ -19,6 +20,8 @@ export interface RemoteAccess {
 }
 
 export interface RemoteTools extends ProgramTools {
+  /** Without it, no Pod is created to read the certificates of a node. */
+  readonly podApprover?: PodApprover | undefined;
   /**
    * Stores credentials and asks before they are read. If absent, they are read for each connection without a question, and kept only in
    * memory.
@@ -49,7 +52,7 @@ const outdatedCodes = [
 export async function openRemote(
   configuration: ConnectionConfiguration,
   { signal, mayAsk }: { readonly signal: AbortSignal; mayAsk(): boolean },
-  { keeper, asking, ...common }: RemoteTools,
+  { keeper, podApprover, asking, ...common }: RemoteTools,
   open: (access: RemoteAccess) => Promise<OpenedCluster>,
 ): Promise<OpenedCluster> {
   let isOpen = false;
@@ -59,6 +62,22 @@ export async function openRemote(
     asking: asking && { ...asking, ask: async (...args) => (isOpen || mayAsk() ? asking.ask(...args) : undefined) },
   };
   const read = async (isRenewal: boolean): Promise<RemoteCredentials | undefined> => {
+    const { kubectl, tls } = configuration;
+    if (kubectl && tls?.source === 'pod') {
+      if (!mayAsk()) {
+        return undefined;
+      }
+      const credentials = await readThroughPod(
+        { ...configuration, kubectl },
+        { ...tools, podApprover },
+        isRenewal,
+        signal,
+      );
+      if (credentials) {
+        await keeper?.store(credentials);
+      }
+      return credentials;
+    }
     if (keeper && !(mayAsk() && (await keeper.mayRead(isRenewal)))) {
       return undefined;
     }

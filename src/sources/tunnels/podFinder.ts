@@ -1,6 +1,7 @@
 /** Finds the etcd clusters that run in Kubernetes, and the Secrets with their certificates. Reads no Secret. */
 
 import { fieldAt, type JsonValue, listAt, objectAt } from '../../core/kubernetes/json';
+import { findClientFiles } from './certificatePodPlan';
 import { advertisedUrlOf, getObjects, nameGrammar } from './kubectl';
 import type { FoundEtcd, Reach } from './nodeFinder';
 import { type ProgramTools, textOrEmpty } from './programs';
@@ -8,7 +9,7 @@ import { type ProgramTools, textOrEmpty } from './programs';
 export interface FoundPods extends FoundEtcd {
   /** The name of the StatefulSet. */
   readonly name: string;
-  /** The nodes of a control plane, if only they have the certificates. */
+  /** The nodes of a control plane, if only they have the certificates. With `reach.tls`, a Pod can read them. */
   readonly nodes?: readonly string[];
 }
 
@@ -57,10 +58,12 @@ export async function findInNamespace(
     const scheme = certificates || isOnNode ? 'https' : 'http';
     const endpoints = [...new Set(pods.map(pod => advertisedUrlOf(pod) ?? `${scheme}://${hostOf(pod)}:2379`))];
     const [caFile, certificateFile, keyFile] = certificates ?? [];
+    const onNode = isOnNode && pods.map(findClientFiles).find(files => files !== undefined);
     const reach: Reach = {
       endpoints,
       kubectl: { ...place, ...(passwordFrom && { passwordFrom }) },
       ...(certificates && { tls: { source: 'kubectl', caFile, certificateFile, keyFile } }),
+      ...(onNode && { tls: { source: 'pod', ...onNode } }),
       ...(passwordFrom && { username: 'root' }),
     };
     const nodes = isOnNode ? pods.map(pod => textOrEmpty(pod, 'spec', 'nodeName')) : undefined;

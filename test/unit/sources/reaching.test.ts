@@ -27,6 +27,19 @@ describe('a connection with tunnels', () => {
     assert.deepEqual(parseConnections(wrong).connections, []);
   });
 
+  it('reads certificates through a Pod only with kubectl, and without a password from a Secret', () => {
+    const entry = {
+      id: 'a',
+      name: 'a',
+      endpoints,
+      kubectl: { ...kubectl, podImage: 'tools:1' },
+      tls: { source: 'pod' },
+    };
+    assert.deepEqual(parseConnections([entry]).connections, [entry]);
+    const ways = [{ kubectl: undefined, ssh: 'cp1' }, { kubectl: { ...kubectl, passwordFrom: 'secret/a/b' } }];
+    assert.deepEqual(parseConnections(ways.map(way => ({ ...entry, ...way }))).connections, []);
+  });
+
   it('shares no secret with the same endpoint on a different host', async () => {
     const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
     for (const kind of ['password', 'credentials'] as const) {

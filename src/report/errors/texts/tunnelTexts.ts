@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { type PodReason, podReasonTexts } from './certificatePodTexts';
 import type { ErrorSubject } from './errorText';
 
 /** Why ssh, kubectl or talosctl failed: fact `reason` of `connection.tunnelDown` and `connection.tunnelRefused`. */
@@ -26,11 +27,16 @@ export type TunnelReason =
   | 'locked'
   | 'silent'
   | 'portTaken'
-  | 'ended';
+  | 'ended'
+  | PodReason;
 
 /** Returns what went wrong with a program, and what would fix it. */
 export function tunnelReason(fact: ErrorSubject['fact']): string {
   const names = { program: fact('program') ?? 'ssh', target: fact('target') ?? '', path: fact('path') ?? '' };
+  const ofPod = new Map(Object.entries(podReasonTexts(names))).get(fact('reason') ?? '');
+  if (ofPod !== undefined) {
+    return ofPod;
+  }
   switch (fact('reason') as TunnelReason | undefined) {
     case 'missing':
       return l10n.t('The program {program} was not found. Install it, or add its folder to PATH.', names);
