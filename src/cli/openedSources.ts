@@ -12,6 +12,8 @@ import { readUser } from '../sources/etcdctl/givenSettings';
 import type { TemporaryFolder } from '../sources/files/temporaryFolder';
 import { openClusterSource } from '../sources/openCluster';
 import { findProtection } from '../sources/settings/protection';
+import type { PodApprover } from '../sources/tunnels/certificatePod';
+import type { RemoteCredentials, RemoteTools } from '../sources/tunnels/openRemote';
 import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
 import {
   flagConnection,
@@ -28,6 +30,13 @@ interface ClusterUse {
   readonly isReadOnly: boolean;
   /** True for the cluster that the options name. The password in the options is never sent to a different cluster. */
   readonly isMain: boolean;
+}
+
+/** How the person who runs a command is informed and asked. Agents and completion have none of this. */
+interface Person {
+  /** Called before the settings of etcdctl are used. */
+  readonly reviewSettings?: () => void;
+  readonly podApprover?: PodApprover;
 }
 
 /** A source that can be closed before the command ends. */
@@ -48,8 +57,7 @@ export class OpenedSources {
     private readonly options: SourceOptions,
     private readonly terminal: Pick<Terminal, 'askSecret'>,
     private readonly signal: AbortSignal,
-    /** Called before the settings of etcdctl are used. */
-    private readonly reviewSettings = () => {},
+    private readonly person: Person = {},
   ) {}
 
   /** Opens what the options name: files, a connection of VS Code, the cluster that etcdctl would use, or else the member of this machine. */
@@ -62,7 +70,7 @@ export class OpenedSources {
     if (files.length > 0) {
       return this.files(files, skipsDigest);
     }
-    this.reviewSettings();
+    this.person.reviewSettings?.();
     const [name] = connection;
     const use = { isReadOnly, isMain: true };
     if (name !== undefined) {
@@ -105,7 +113,7 @@ export class OpenedSources {
   async named([name = '', ...others]: readonly string[]): Promise<Source> {
     if (name === clusterOfOptions || /^https?:\/\//.test(name)) {
       const options = name === clusterOfOptions ? this.options : { ...this.options, endpoints: name, discoverySrv: '' };
-      this.reviewSettings();
+      this.person.reviewSettings?.();
       return this.cluster(await flagConnection(options, this.signal), {
         isReadOnly: true,
         isMain: name === clusterOfOptions,
@@ -170,12 +178,13 @@ export class OpenedSources {
       throw new UsageError(`'${name}' requires the password of ${username}. ${advice}`);
     }
     let passphrase = process.env.ETCDSCOPE_KEY_PASSPHRASE;
+    const programs = { keeper: keepInMemory(), podApprover: this.person.podApprover };
     const open = async (wanted: ConnectionConfiguration) => {
       const configuration = this.register(wanted);
       const opened = await openClusterSource(
-        isReadOnly ? { ...configuration, readOnly: true } : configuration,
+        configuration,
         { password, passphrase },
-        { signal: this.signal, ...readTimeouts(this.options) },
+        { signal: this.signal, ...readTimeouts(this.options), isReadOnly, programs },
       );
       return this.own({ ...opened, configuration });
     };
@@ -229,6 +238,19 @@ export class OpenedSources {
     this.all = [...this.all.filter(each => each.configuration.id !== given.id), { configuration }];
     return configuration;
   }
+}
+
+/** Returns a keeper that asks nothing. With it, a cluster that is opened twice has its credentials read only once. */
+function keepInMemory(): NonNullable<RemoteTools['keeper']> {
+  let kept: RemoteCredentials | undefined;
+  return {
+    stored: async () => kept,
+    store: async credentials => {
+      kept = credentials;
+    },
+    mayRead: async () => true,
+    askForCopies: async () => false,
+  };
 }
 
 /** A password goes only to a member that its CA vouches for, and a change to no other address than the one that the user expects. */

@@ -85,6 +85,8 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     )
     .option('--kubeconfig <file>', 'The kubeconfig that kubectl uses.')
     .option('--kube-namespace <name>', 'The namespace of those pods, if several have some.')
+    .option('--create-pod', 'Reads the certificates of a kubeadm node through a short-lived Pod, without a question.')
+    .option('--pod-image <image>', 'The image of that Pod. It must have sleep and cat.')
     .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
     .option(
       '--snapshot <file>',

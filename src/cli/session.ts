@@ -10,6 +10,7 @@ import { SettingError } from '../sources/etcdctl/givenSettings';
 import { removeLeftovers } from '../sources/files/temporaryFolder';
 import { reviewOptions } from './etcdctlOptions';
 import { OpenedSources } from './openedSources';
+import { terminalPodApprover } from './podApprover';
 import type { SourceOptions } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
 
@@ -64,7 +65,11 @@ export class Session {
   }
 
   get sources(): OpenedSources {
-    this.opened ??= new OpenedSources(this.options, this.terminal, this.signal, () => this.reviewSettings());
+    const { options, terminal, signal } = this;
+    this.opened ??= new OpenedSources(options, terminal, signal, {
+      reviewSettings: () => this.reviewSettings(),
+      podApprover: terminalPodApprover(options, terminal, signal),
+    });
     return this.opened;
   }
 

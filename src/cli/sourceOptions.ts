@@ -25,6 +25,8 @@ export interface SourceOptions extends Flags {
   readonly ssh?: readonly string[];
   readonly kubeContext?: string;
   readonly kubeNamespace?: string;
+  readonly createPod?: boolean;
+  readonly podImage?: string;
   /** True if the current context of kubectl is the default source, instead of the variables of etcdctl. */
   readonly usesKubectl?: boolean;
   readonly metricsEndpoints?: string;

@@ -104,6 +104,27 @@ export class Terminal {
   }
 
   /**
+   * Prints paragraphs, and asks a question that only `y` or `yes` confirms. Returns undefined if there is no terminal.
+   * @throws `cancelled`.
+   */
+  async confirm(paragraphs: readonly string[], question: string, signal: AbortSignal): Promise<boolean | undefined> {
+    if (!process.stdin.isTTY || !process.stderr.isTTY) {
+      return undefined;
+    }
+    const { createInterface } = await import('node:readline');
+    this.warn(`${paragraphs.join('\n\n')}\n`);
+    const lines = createInterface({ input: process.stdin, output: process.stderr, historySize: 0, signal });
+    try {
+      return await new Promise((resolve, reject) => {
+        lines.once('close', () => reject(new EtcdscopeError('cancelled')));
+        lines.question(`${terminalText(question)} [y/N] `, answer => resolve(/^y(es)?$/i.test(answer.trim())));
+      });
+    } finally {
+      lines.close();
+    }
+  }
+
+  /**
    * Asks without echoing the input. Returns undefined if there is no terminal.
    * @throws `cancelled`.
    */

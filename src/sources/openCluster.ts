@@ -4,14 +4,16 @@ import type { ClusterSource } from '../capabilities/source';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { createOpenConnection } from './openConnection';
 import type { OpenedConnection, SecretKind } from './openedConnection';
-import type { ProgramTools } from './tunnels/programs';
+import type { RemoteTools } from './tunnels/openRemote';
 
 export interface ClusterOpening {
   readonly signal?: AbortSignal;
   readonly callTimeoutSeconds?: number;
   readonly dialTimeoutSeconds?: number | undefined;
   /** For a connection that uses ssh, kubectl or talosctl. */
-  readonly programs?: ProgramTools;
+  readonly programs?: RemoteTools;
+  /** Makes the client refuse every write, even if the connection permits them. */
+  readonly isReadOnly?: boolean;
 }
 
 export type ClusterSecrets = { readonly [Kind in SecretKind]?: string | undefined };
@@ -29,11 +31,12 @@ export async function openClusterSource(
     callTimeoutSeconds = 10,
     dialTimeoutSeconds,
     programs = {},
+    isReadOnly,
   }: ClusterOpening = {},
 ): Promise<ClusterSource & Pick<OpenedConnection, 'close'>> {
   const { openEtcd } = await import('../core/etcd');
   const open = createOpenConnection({
-    openEtcd,
+    openEtcd: options => openEtcd({ ...options, readOnly: isReadOnly || options.readOnly }),
     secrets: { get: async (_, kind) => (kind === 'password' ? password : passphrase), remember: () => undefined },
     askSecret: async () => undefined,
     maySendPassword: async () => true,
