@@ -6,7 +6,7 @@ import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
 import { orSkip } from '../support/reach/debianPrograms';
-import { type KubeApi, pod, secret, startKubeApi } from '../support/reach/kubeApi';
+import { type KubeApi, pod, secret, startKubeApi, staticEtcdPod } from '../support/reach/kubeApi';
 import {
   behindSsh,
   hiddenHost,
@@ -145,6 +145,34 @@ describe('a cluster that only ssh and kubectl reach', function () {
     await pressDialogButton(page, 'Read and Save');
     await treeRow(page, 'pods').getByText(`etcd ${etcd.binaries.version} · through kubectl lab`).waitFor();
     await screenshot('kubectl 2 tree');
+  });
+
+  it('names the Pod that would read the certificates of a node, and creates none without consent', async () => {
+    const { page, screenshot } = workbench();
+    api.objects.splice(0, 1, staticEtcdPod('cp1'));
+    await runCommand(page, 'Add Connection…');
+    await pick(page, 'Through kubectl');
+    await quickInput(page).getByPlaceholder('Choose a context').waitFor();
+    await enterText(page, 'lab');
+    await pick(page, 'etcd (Kubernetes)');
+    await untilInput(page, 'Through a Short-Lived Pod');
+    await screenshot('pod 1 ways');
+    await pick(page, 'Through a Short-Lived Pod');
+    await untilInput(page, 'Add Connection (2/3)');
+    await enterText(page, 'kind');
+    await pick(page, 'Save and Connect');
+    await untilDialog(page, 'Create a Pod on the node cp1');
+    assert.match(await dialog(page).innerText(), /Namespace: kube-system\s+Node: cp1\s+Image: busybox:1\.37\.0/);
+    await screenshot('pod 2 question');
+    api.requestedPaths.splice(0);
+    await pressDialogButton(page, 'Cancel');
+    await treeRow(page, 'kind')
+      .filter({ hasNotText: /connecting/i })
+      .waitFor();
+    assert.deepEqual(
+      api.requestedPaths.filter(path => path.includes('kube-system')),
+      [],
+    );
   });
 
   it('loses its tunnel with an extension host that is killed', async () => {

@@ -3,8 +3,10 @@ import * as l10n from '@vscode/l10n';
 import { applyEdits, modify, type ParseError, parse } from 'jsonc-parser';
 import * as vscode from 'vscode';
 import { agentsMayUse } from '../../agents/agentAccess';
-import { type AgentHost, callTool } from '../../agents/callTool';
+import { type AgentHost, callTool, ToolError } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
+import type { Source } from '../../capabilities/source';
+import { throwUnless } from '../../core/base/errors';
 import { findProgram, foldersOnPath } from '../../core/base/findProgram';
 import { isRecord } from '../../core/base/isRecord';
 import { shellWord } from '../../core/base/shellWord';
@@ -65,13 +67,27 @@ function hostOf(services: AgentServices): AgentHost {
       return { connections: all.filter(isForAgents), agentAccess, files: [{ entries, agentAccess }] };
     },
     open: async configuration => ({
-      ...(await connectedSource(connections, configuration.id)),
+      ...(await openForAgent(connections, configuration)),
       configuration: { ...configuration, delimiter: delimiterOf(configuration) },
     }),
     atRestOf: async () => atRest,
     auditLogOf: ({ configuration }, signal) => findAuditLog(configuration.id, signal),
     commandFor: configuration => commandFor(services, configuration),
   };
+}
+
+/** Connects as the user would, except that an agent never causes the question about a Pod. */
+async function openForAgent(
+  connections: Services['connections'],
+  { id, tls }: ConnectionConfiguration,
+): Promise<Source> {
+  if (tls?.source === 'pod') {
+    await connections.connect(id, { mayAsk: false }).catch(error => {
+      throwUnless(error, 'cancelled');
+      throw new ToolError('Agents never create the Pod that reads the certificates. Ask the user to connect first.');
+    });
+  }
+  return connectedSource(connections, id);
 }
 
 function isForAgents(configuration: ConnectionConfiguration): boolean {

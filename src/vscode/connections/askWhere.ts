@@ -65,7 +65,7 @@ export async function askWhere(
           'kubectl',
           l10n.t('Through kubectl'),
           'cloud',
-          l10n.t('OpenShift, kind, minikube, or an etcd that runs in pods'),
+          l10n.t('kubeadm, kind, minikube, OpenShift, or an etcd that runs in pods'),
         ),
         row('talos', l10n.t('Talos Linux'), 'server', l10n.t('Reachable from here, with certificates from talosctl')),
         row('managed', l10n.t('EKS, GKE or AKS'), 'circle-slash', l10n.t('Not reachable: the provider keeps it')),
@@ -310,17 +310,24 @@ async function askAboutNodes(
   programs: ProgramTools,
   { reach, nodes }: FoundPods,
 ): Promise<Answer<Reach>> {
-  const answer = await askChoice<'ssh' | 'files'>({
+  const podRow = row(
+    'pod',
+    l10n.t('Through a Short-Lived Pod'),
+    'cloud',
+    l10n.t('Requires only kubectl. You are asked before the Pod is created'),
+  );
+  const answer = await askChoice<'pod' | 'ssh' | 'files'>({
     ...place,
     placeholder: l10n.t('Only the nodes have the certificates of this etcd'),
     choices: [
+      ...(reach.tls?.source === 'pod' ? [podRow] : []),
       row('ssh', l10n.t('Through ssh'), 'remote', l10n.t('Connects through a node, and reads the certificates there')),
       row('files', l10n.t('Through kubectl'), 'cloud', l10n.t('With copies of the certificates on this machine')),
     ],
   });
   return typeof answer === 'object' && answer.value === 'ssh'
     ? askThroughSsh(place, kept, programs, nodes)
-    : mapAnswer(answer, () => ({ ...reach, tls: kept.tls }));
+    : mapAnswer(answer, way => (way === 'pod' ? reach : { ...reach, tls: kept.tls }));
 }
 
 /**

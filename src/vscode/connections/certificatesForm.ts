@@ -89,6 +89,9 @@ function chooseNextRow(changed: Action, tls: TlsDraft, isPrivate: boolean): Acti
 
 /** Returns a short description of the chosen TLS settings. */
 export function describeTls(tls: TlsDraft): string {
+  if (tls.source === 'pod') {
+    return l10n.t('read through a short-lived Pod, kept in the secret storage');
+  }
   if (tls.source) {
     return l10n.t('read with {0}, kept in the secret storage', tls.source);
   }
@@ -116,7 +119,7 @@ function choicesOf(tls: TlsDraft, hasSources: boolean): readonly (Choice<Action>
     iconChoice('done', l10n.t('Continue'), 'arrow-right'),
     ...(hasSources ? [iconChoice('source', l10n.t('Source'), 'arrow-swap', source)] : []),
     separator(l10n.t('Server verification')),
-    ...(tls.source === 'talosctl'
+    ...(tls.source === 'talosctl' || tls.source === 'pod'
       ? [serverName]
       : [
           row('caFile', l10n.t('CA Certificate…'), 'verified', l10n.t('CAs that this machine trusts')),

@@ -9,8 +9,10 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId, settings } from '../../../src/manifest/ids';
 import { findSettingsFile } from '../../../src/vscode/agents/findSettingsFile';
+import { eventually } from '../../support/eventually';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+import { setConnections } from '../testConnections';
 
 describe('agents and the command line', function () {
   this.timeout(60_000);
@@ -39,6 +41,21 @@ describe('agents and the command line', function () {
     await allow(undefined);
     await closeEditors();
     await cluster?.stop();
+  });
+
+  it('never lets an agent cause the Pod that reads certificates', async () => {
+    const kubectl = { context: 'lab', namespace: 'kube-system', selector: 'component=etcd' };
+    const kind = { id: 'kind', name: 'kind', endpoints: ['https://192.0.2.7:2379'], kubectl, tls: { source: 'pod' } };
+    await setConnections([...cluster.connections, kind]);
+    try {
+      await eventually('the connection', async () => assert.match(await invoke('etcd_connections', {}), /^kind\t/m));
+      assert.match(
+        await invoke('etcd_read', { connection: 'kind', what: 'get', key: '/a' }),
+        /Agents never create the Pod/,
+      );
+    } finally {
+      await setConnections(cluster.connections);
+    }
   });
 
   it('gives the agents of VS Code a value without its secret, until the connection is excluded', async () => {

@@ -31,7 +31,7 @@ export function createConnections(log: Log, context: vscode.ExtensionContext): C
   const machine = import('../afterActivation').then(part => part.identifyMachine(context));
   const connectionSecrets = new ConnectionSecrets(context.secrets, context.globalState, machine);
   const openSnapshots = disposables.add(new OpenSnapshots(context.workspaceState));
-  const openConnection = opening(log, connectionSecrets, context);
+  const openConnection = opening(log, connectionSecrets, connectionSettings, context);
   const { workspaceState } = context;
   const connections = disposables.add(
     new ConnectionManager(
@@ -94,6 +94,7 @@ function setContexts({ all }: Connections): void {
 function opening(
   log: Log,
   secrets: ConnectionSecrets,
+  settings: ConnectionSettings,
   { globalStorageUri, globalState }: vscode.ExtensionContext,
 ): OpenConnection {
   return async (configuration, options) => {
@@ -103,6 +104,6 @@ function opening(
       return openFileConnection(configuration, configuration.file, { ...options, unpackingDirectory, log });
     }
     const { openClusterConnection } = await import('./openClusterConnection');
-    return openClusterConnection({ log, secrets, globalState }, configuration, options);
+    return openClusterConnection({ log, secrets, settings, globalState }, configuration, options);
   };
 }

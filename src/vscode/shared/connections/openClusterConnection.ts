@@ -5,19 +5,21 @@ import type { OpenConnection } from '../../../sources/openedConnection';
 import type { Log } from '../log';
 import { callTimeoutSeconds } from '../settings';
 import type { ConnectionSecrets } from './connectionSecrets';
-import { remoteTools } from './remotePrompts';
+import type { ConnectionSettings } from './connectionSettings';
+import { podApprover, remoteTools } from './remotePrompts';
 import { keepClock } from './savedClock';
 import { askSecret, confirmUnencrypted, offerToStore } from './secretPrompts';
 
 interface WindowParts {
   readonly log: Log;
   readonly secrets: ConnectionSecrets;
+  readonly settings: ConnectionSettings;
   readonly globalState: vscode.Memento;
 }
 
 /** Connects to a live cluster, with the questions and the storages of this window. Loading this file loads gRPC. */
 export async function openClusterConnection(
-  { log, secrets, globalState }: WindowParts,
+  { log, secrets, settings, globalState }: WindowParts,
   ...[configuration, options]: Parameters<OpenConnection>
 ): ReturnType<OpenConnection> {
   const store: ConnectionSecrets['store'] = (owner, kind, secret) =>
@@ -29,7 +31,7 @@ export async function openClusterConnection(
     maySendPassword: (checked, mayAsk) => confirmUnencrypted(secrets, store, checked, mayAsk),
     onSecretProved: (proved, kind, secret) => void offerToStore(secrets, store, proved, kind, secret),
     callTimeoutSeconds,
-    remoteTools: async remote => remoteTools(remote, log, secrets, store),
+    remoteTools: async remote => ({ ...remoteTools(remote, log, secrets, store), podApprover: podApprover(settings) }),
   });
   return keepClock(globalState, configuration.id, await open(configuration, options));
 }

@@ -1,16 +1,19 @@
 /** The questions of connections that use ssh, kubectl or talosctl. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { describePod, type PodPlan } from '../../../report/certificatePodQuestion';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import type { SshQuestion } from '../../../sources/tunnels/askpass';
+import type { PodApprover } from '../../../sources/tunnels/certificatePod';
 import { copyCommand } from '../../../sources/tunnels/nodeFinder';
 import type { RemoteTools } from '../../../sources/tunnels/openRemote';
 import type { ProgramTools } from '../../../sources/tunnels/programs';
 import { confirmDanger } from '../dialogs/confirmation';
-import { showInformationMessage } from '../dialogs/dialogs';
+import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { Log } from '../log';
 import type { ConnectionSecrets } from './connectionSecrets';
+import type { ConnectionSettings } from './connectionSettings';
 import { askHidden } from './secretPrompts';
 
 /** The answers to questions of ssh. They stay in memory until the window closes. */
@@ -36,6 +39,32 @@ export function remoteTools(
       askForCopies: () => askForCopies(configuration),
     },
   };
+}
+
+/** Returns what asks the user of this window before a Pod reads the certificates of a node. */
+export function podApprover(settings: Pick<ConnectionSettings, 'read'>): PodApprover {
+  return {
+    connections: async () => {
+      const { connections, ignored } = settings.read();
+      return [...connections, ...ignored];
+    },
+    approve: confirmPod,
+    warn: sentence => void showWarningMessage(sentence),
+  };
+}
+
+function confirmPod(plan: PodPlan, isRenewal: boolean): Promise<boolean> {
+  const { question, paragraphs } = describePod(plan);
+  const detail = [
+    isRenewal && l10n.t('The saved credentials no longer work. They may have been renewed.'),
+    ...paragraphs,
+    l10n.t('The certificates and the key are saved in the secret storage of VS Code, until you remove the connection.'),
+  ];
+  return confirmDanger({
+    message: question,
+    detail: detail.filter(Boolean).join('\n\n'),
+    confirmLabel: l10n.t('Create Pod'),
+  });
 }
 
 async function askForSsh({ host, kind, text }: SshQuestion, signal: AbortSignal): Promise<string | undefined> {
