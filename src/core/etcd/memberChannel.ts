@@ -1,12 +1,12 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
 
 import { Client, type ClientOptions, connectivityState, type Metadata, type ServiceError } from '@grpc/grpc-js';
-import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
+import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from '../base/onAbort';
 import { withSignal } from './abort';
 import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
-import { reach } from './reach';
+import { explainRefusal, reach } from './reach';
 import { MemberCredentials } from './tls/memberCredentials';
 import type { TlsMaterial } from './tlsMaterial';
 import { addressOf, type Target, type Transport } from './transport';
@@ -179,7 +179,8 @@ export class MemberChannel {
     const deadline = Date.now() + timeoutMilliseconds;
     throwIfAborted(signal);
     const failing = new AbortController();
-    const client = createClient(target, this.options, failing.signal);
+    const security = new MemberCredentials(target, tls, failing.signal);
+    const client = createClient(target, this.options, security);
     const giveUp = () => {
       client.close();
       failing.abort();
@@ -205,8 +206,12 @@ export class MemberChannel {
         throw new EtcdscopeError('connection.timeout', { endpoint: target.url });
       }
       // gRPC does not report the reason. If the check finds none, the connection broke in between.
-      await check();
-      throw new EtcdscopeError('connection.lost', { endpoint: target.url, stage: 'dial' }, { cause });
+      const refusal = explainRefusal(target, tls, security.lastError);
+      await check().catch(error => {
+        // The refusal can have ended the port forward, so that the check meets only silence.
+        throw refusal && !hasCode(error, 'connection.apiServer') ? refusal : error;
+      });
+      throw refusal ?? new EtcdscopeError('connection.lost', { endpoint: target.url, stage: 'dial' }, { cause });
     }
     return client;
   }
@@ -243,8 +248,11 @@ function untilReady(client: Client, deadline: number): Promise<void> {
   });
 }
 
-/** @param failed Fires if the connection is given up before it is ready. */
-function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOptions, failed: AbortSignal): Client {
+function createClient(
+  endpoint: Target,
+  { tls, maxReceivedBytes }: ChannelOptions,
+  security: MemberCredentials,
+): Client {
   const dialed = addressOf(endpoint);
   // The explicit resolver prevents gRPC from interpreting a host as the name of one.
   const address =
@@ -273,5 +281,5 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
     'grpc.initial_reconnect_backoff_ms': 250,
     'grpc.max_reconnect_backoff_ms': 2000,
   };
-  return new Client(address, new MemberCredentials(endpoint, tls, failed), options);
+  return new Client(address, security, options);
 }

@@ -7,7 +7,7 @@
 
 import { connect as connectTcp, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { type ErrorFacts, EtcdscopeError, throwIfAborted } from '../base/errors';
+import { type ErrorFacts, EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from '../base/onAbort';
 import { isApiServer, type ReachOptions } from './apiServer';
 import { findClientFlaws } from './tls/clientFlaws';
@@ -189,6 +189,19 @@ function tcpProblem(endpoint: Target, error: NodeJS.ErrnoException | undefined):
     default:
       return new EtcdscopeError('connection.unreachable', facts, { cause: error });
   }
+}
+
+/** Returns the reason why one side has refused the other; undefined if the error of a TLS socket does not show one. */
+export function explainRefusal(
+  endpoint: Target,
+  tls: TlsMaterial,
+  error: Error | undefined,
+): EtcdscopeError | undefined {
+  if (isEtcdscopeError(error)) {
+    return error;
+  }
+  const alert = alertOf(error);
+  return alert === undefined ? undefined : alertProblem(endpoint, tls, alert, error);
 }
 
 /** Returns the TLS alert that the server sent, as named in the error codes of OpenSSL and BoringSSL. */

@@ -11,6 +11,8 @@ import { connectVerified } from './connectTls';
  * `SecureConnector` (@grpc/grpc-js 1.14, transport.ts).
  */
 export class MemberCredentials extends ChannelCredentials {
+  /** The error that ended the last TLS connection, which gRPC reports only as text. */
+  lastError: Error | undefined;
   private lastSocket: Socket | undefined;
 
   /** @param givenUp Destroys the last socket, because closing a client leaves one whose handshake hangs. */
@@ -49,7 +51,10 @@ export class MemberCredentials extends ChannelCredentials {
     }
     return new Promise((resolve, reject) => {
       const secured = connectVerified({ target, tls, protocol: 'h2', socket }, () => resolve(secured));
-      secured.on('error', reject);
+      secured.on('error', error => {
+        this.lastError = error;
+        reject(error);
+      });
     });
   }
 }

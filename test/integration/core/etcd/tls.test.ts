@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect as connectTcp, createServer as createTcpServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { connect, createServer } from 'node:tls';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type EtcdOptions, openEtcd, type TlsOptions } from '../../../../src/core/etcd';
+import { type EtcdOptions, openEtcd, type Route, type TlsOptions } from '../../../../src/core/etcd';
 import {
   type RunningEtcd,
   rejectsWith,
@@ -111,6 +111,26 @@ withServer('TLS of the server', { tls: 'server' }, running => {
   it('says that a plain endpoint is spoken to in the clear', async () => {
     const [endpoint] = running().endpoints.map(url => url.replace('https', 'http')) as [string];
     await rejectsWith(openEtcd({ endpoints: [endpoint] }), 'connection.plaintextToTls', { endpoint });
+  });
+});
+
+withServer('TLS through a port forward that ends with its first connection', { tls: 'mutual' }, running => {
+  async function openOnce(tls: TlsOptions): Promise<unknown> {
+    const { endpoints, members } = running();
+    const forward = createTcpServer(socket => {
+      forward.close();
+      pipeline(socket, connectTcp({ host: '127.0.0.1', port: members[0]?.port ?? 0 }), socket, () => undefined);
+    });
+    await once(forward.listen(0, '127.0.0.1'), 'listening');
+    const address = { host: '127.0.0.1', port: (forward.address() as AddressInfo).port };
+    const route: Route = { address, answered: () => undefined, failed: error => error };
+    return openEtcd({ endpoints, tls, transport: { routeTo: async () => route, close: () => undefined } });
+  }
+
+  it('names the side whose certificate was refused', async () => {
+    const { ca, otherCa, client, otherClient } = certificatesOf(running());
+    await rejectsWith(openOnce({ ca, ...otherClient }), 'tls.clientCertificateRejected');
+    await rejectsWith(openOnce({ ca: otherCa, ...client }), 'tls.unknownAuthority');
   });
 });
 
