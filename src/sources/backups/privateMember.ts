@@ -15,13 +15,12 @@ import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot
 import { databaseSize } from '../../core/snapshot/jobs/digest';
 import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { isOlderRelease } from '../../core/snapshot/survey/fileFacts';
+import { maxSocketPath } from '../tunnels/programs';
 
 const run = promisify(execFile);
 
 /** etcd 3.4 requires the form `host:port`, and creates a socket with that name in its current folder. */
 const [clientSocket, peerSocket] = ['localhost:1', 'localhost:2'];
-/** Bytes of a path by which a socket can be dialed (unix(4) of macOS; Linux has 107). */
-const maxSocketPath = 103;
 /** Milliseconds for restoring, and again for starting. etcd reads the whole database for each. */
 export const maxMemberWait = 10 * 60_000;
 const retryMilliseconds = 100;

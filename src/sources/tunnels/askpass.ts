@@ -1,11 +1,11 @@
 /** Passes the questions of ssh to the user: passwords, passphrases, codes and new host keys (ssh(1), SSH_ASKPASS). */
 
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { Limiter } from '../../core/base/limiter';
-import { createPrivateFile } from '../../core/base/regularFile';
-import { askpassScript, maxQuestionLength } from './helperScripts';
+import { maxQuestionLength } from './helperScripts';
 
 export interface SshQuestion {
   readonly host: string;
@@ -25,20 +25,17 @@ export interface Asking {
   readonly answers: Map<string, string>;
 }
 
-/** The askpass program. It passes the question in the environment, so that it cannot be parsed as an option. */
-const script = '#!/bin/sh\nETCDSCOPE_QUESTION="$1" ELECTRON_RUN_AS_NODE=1 exec "$ETCDSCOPE_NODE" -e "$ETCDSCOPE_ASK"\n';
-
-/** Tunnels that start together ask one after the other, so that the later ones can reuse the first answer. */
-const oneQuestion = new Limiter(1);
+/** Questions never overlap. If tunnels start together, the later ones can reuse the first answer. */
+export const oneQuestion = new Limiter(1);
 
 /**
- * Answers the questions of one ssh process.
+ * Answers the questions of one ssh process. Returns the variables by which the askpass program finds this process.
  * @param folder A folder that only the user can access.
  */
 export async function serveQuestions(folder: string, host: string, asking: Asking, onDeclined: () => void) {
-  const [program, path] = [join(folder, 'askpass'), join(folder, 'questions')];
-  const file = await createPrivateFile(program);
-  await Promise.all([file.writeFile(script), file.chmod(0o700)]).finally(() => file.close());
+  const path = process.platform === 'win32' ? `\\\\.\\pipe\\etcdscope-${randomUUID()}` : join(folder, 'questions');
+  // Every user can list the named pipes of Windows. Only a program that ssh has started knows the token.
+  const token = randomUUID();
   /** The answers that this process has got. If it asks the same question again, the answer was wrong. */
   const given = new Map<string, string>();
 
@@ -72,8 +69,12 @@ export async function serveQuestions(folder: string, host: string, asking: Askin
     let received = '';
     socket.setEncoding('utf8').on('data', async (part: string) => {
       received = (received + part).slice(0, 2 * maxQuestionLength);
-      const [, mode = '', text] = /^(\w*) ([^\0]*)\0/.exec(received) ?? [];
+      const [, proof, mode = '', text] = /^(\S*) (\w*) ([^\0]*)\0/.exec(received) ?? [];
       if (text === undefined) {
+        return;
+      }
+      if (proof !== token) {
+        socket.destroy();
         return;
       }
       if (mode === 'none') {
@@ -91,15 +92,7 @@ export async function serveQuestions(folder: string, host: string, asking: Askin
   });
   await once(server.listen(path), 'listening');
   return {
-    environment: {
-      SSH_ASKPASS: program,
-      SSH_ASKPASS_REQUIRE: 'force',
-      // Before 8.4, OpenSSH uses the program only if there is a display.
-      DISPLAY: process.env.DISPLAY ?? 'none',
-      ETCDSCOPE_NODE: process.execPath,
-      ETCDSCOPE_ASK: askpassScript,
-      ETCDSCOPE_SOCKET: path,
-    },
+    environment: { ETCDSCOPE_SOCKET: path, ETCDSCOPE_TOKEN: token },
     close: () => {
       server.close();
       for (const socket of sockets) {

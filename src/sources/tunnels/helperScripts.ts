@@ -4,10 +4,11 @@ export const maxQuestionLength = 2000;
 
 /** Sends a question of ssh to this process, and prints the answer. */
 export const askpassScript = `const { env } = process;
+const question = env.ETCDSCOPE_QUESTION ?? process.argv.slice(2).join(' ');
 process.exitCode = 1;
 require('node:net').connect(env.ETCDSCOPE_SOCKET)
   .on('data', answer => { process.exitCode = 0; process.stdout.write(answer); })
-  .write((env.SSH_ASKPASS_PROMPT ?? '') + ' ' + env.ETCDSCOPE_QUESTION.slice(0, ${maxQuestionLength}) + '\\0');`;
+  .write([env.ETCDSCOPE_TOKEN, env.SSH_ASKPASS_PROMPT, question.slice(0, ${maxQuestionLength})].join(' ') + '\\0');`;
 
 /**
  * The script of the guard, a separate process that runs while any program does. Its input closes however this process ends. It then ends

@@ -11,6 +11,7 @@ import { type JsonValue, textAt } from '../../core/kubernetes/json';
 import type { TunnelReason } from '../../report/errors/texts/tunnelTexts';
 import { shortened } from '../../report/messageText';
 import { type Asking, serveQuestions } from './askpass';
+import { findAskpassKind, writeAskpass } from './askpassProgram';
 import { guardScript } from './helperScripts';
 
 export interface ProgramTools {
@@ -47,6 +48,8 @@ export interface Invocation extends Destination {
 export const maxStartMilliseconds = 120_000;
 /** The time that a program has to end, and that its children have to close its pipes, in milliseconds. */
 const endMilliseconds = 2000;
+/** Bytes of a path by which a socket can be dialed (unix(4) of macOS; Linux has 107). */
+export const maxSocketPath = 103;
 const maxLineCharacters = 2000;
 const maxLoggedLines = 200;
 /** The maximum output of a program: enough for one line for each Pod of the largest clusters. */
@@ -84,15 +87,14 @@ export function checkedName(program: Destination['program'], name: string, gramm
  * @throws {EtcdscopeError} `connection.tunnelDown` or `connection.tunnelRefused` unless it succeeds; `cancelled`.
  */
 export async function superviseProgram(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-'));
+  const folder = await mkdtemp(join(chooseFolderParent(), 'etcdscope-'));
   const declined = new AbortController();
-  const asking = call.program === 'ssh' && process.platform !== 'win32' ? tools.asking : undefined;
-  let questions: Awaited<ReturnType<typeof serveQuestions>> | undefined;
+  let questions: Questions | undefined;
   let child: ChildProcess | undefined;
   try {
-    questions = asking && (await serveQuestions(folder, call.target, asking, () => declined.abort()));
+    questions = await prepareQuestions(call, tools, folder, () => declined.abort());
     throwIfAborted(signal);
-    child = spawn(call.program, call.args(folder), {
+    child = spawn(call.program, [...(questions?.isImpossible ? ['-o', 'BatchMode=yes'] : []), ...call.args(folder)], {
       env: { ...(tools.environment ?? process.env), ...questions?.environment },
       windowsHide: true,
       // Windows searches the current folder for programs first, so the empty private folder is used.
@@ -106,13 +108,50 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
       throw programError(call, 'declined');
     }
     if (code !== 0) {
-      throw programError(call, code === 'missing' ? code : reasonOf());
+      const reason = code === 'missing' ? code : reasonOf();
+      throw programError(call, questions?.isImpossible && reason === 'signIn' ? 'cannotAsk' : reason);
     }
   } finally {
-    questions?.close();
+    questions?.close?.();
     await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
     guardProgram(child, undefined);
   }
+}
+
+/**
+ * Returns where the private folder of a program is created. Its sockets require a short path, and `ssh -L` one without
+ * `:`, `%` or `$`.
+ */
+function chooseFolderParent(): string {
+  const parent = tmpdir();
+  const isUsable = Buffer.byteLength(`${parent}/etcdscope-XXXXXX/questions`) <= maxSocketPath && !/[:%$]/.test(parent);
+  return isUsable || process.platform === 'win32' ? parent : '/tmp';
+}
+
+interface Questions {
+  /** True if the installed ssh cannot pass on its questions. */
+  readonly isImpossible?: boolean;
+  readonly environment?: NodeJS.ProcessEnv;
+  close?(): void;
+}
+
+/** Returns undefined unless this process answers the questions of the program. */
+async function prepareQuestions(
+  { program, target }: Destination,
+  { asking, environment = process.env }: ProgramTools,
+  folder: string,
+  onDeclined: () => void,
+): Promise<Questions | undefined> {
+  if (program !== 'ssh' || !asking) {
+    return undefined;
+  }
+  const kind = await findAskpassKind(folder, environment);
+  if (kind === 'none') {
+    return { isImpossible: true };
+  }
+  const variables = await writeAskpass(folder, kind);
+  const server = await serveQuestions(folder, target, asking, onDeclined);
+  return { environment: { ...variables, ...server.environment }, close: server.close };
 }
 
 /** Returns the output of a program, which is never logged. Throws as {@link superviseProgram}. */

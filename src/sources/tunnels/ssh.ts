@@ -41,7 +41,7 @@ const reasons: Invocation['reasons'] = [
 ];
 
 /** Returns the arguments that every ssh process ends with. */
-function sshArguments(host: string, { asking, isUnattended }: ProgramTools): readonly string[] {
+function sshArguments(host: string, { isUnattended }: ProgramTools): readonly string[] {
   const [, user = '', name = '', port] = sshHostGrammar.exec(checkedName('ssh', host, sshHostGrammar)) ?? [];
   const options = [
     // A shared connection would keep the forward after this process has ended.
@@ -51,8 +51,7 @@ function sshArguments(host: string, { asking, isUnattended }: ProgramTools): rea
     'ServerAliveInterval=15',
     // The user's own forwards for this host fail for every tunnel but the first, which must not end ssh.
     'ExitOnForwardFailure=no',
-    // An askpass program on Windows is a batch file, and cmd would interpret the question of a server.
-    ...(isUnattended || (asking && process.platform === 'win32') ? ['BatchMode=yes'] : []),
+    ...(isUnattended ? ['BatchMode=yes'] : []),
   ];
   // ssh gets no terminal, and forwards neither the agent nor the display.
   const flags = ['-T', '-a', '-x', ...options.flatMap(option => ['-o', option]), ...(port ? ['-p', port] : [])];

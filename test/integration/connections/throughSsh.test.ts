@@ -271,6 +271,18 @@ describe('a cluster behind ssh', function () {
     assert.match(questions[0]?.text ?? '', /SHA256:/);
   });
 
+  it('works with a TMPDIR that is too long for a socket', async () => {
+    const { TMPDIR = '' } = process.env;
+    const long = join(sshd.home, 'long'.repeat(30));
+    await mkdir(long);
+    process.env.TMPDIR = long;
+    try {
+      await open({}, { asking: { answers: new Map(), ask: async () => undefined } });
+    } finally {
+      process.env.TMPDIR = TMPDIR;
+    }
+  });
+
   it('says why ssh failed, and repeats no sign-in that was refused', async () => {
     const asking = { answers: new Map(), ask: async () => undefined };
     const lines: string[] = [];

@@ -11,6 +11,7 @@ export type TunnelReason =
   | 'hostKeyChanged'
   | 'hostKeyUnknown'
   | 'signIn'
+  | 'cannotAsk'
   | 'declined'
   | 'noContext'
   | 'forbidden'
@@ -55,6 +56,11 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       return l10n.t('The host key of {target} is unknown. Run ssh in a terminal once to verify it.', names);
     case 'signIn':
       return l10n.t('{program} could not sign in to {target}. Check that it can in a terminal, then reconnect.', names);
+    case 'cannotAsk':
+      return l10n.t(
+        'ssh could not sign in to {target}, and etcdscope cannot ask for a passphrase or a password with this old ssh. Install OpenSSH 8.4 or later, or use the agent. In PowerShell as administrator, run: Set-Service ssh-agent -StartupType Automatic; Start-Service ssh-agent. Then run as yourself: ssh-add',
+        names,
+      );
     case 'declined':
       return l10n.t('A question of {program} was not answered. Disconnect and connect again.', names);
     case 'noContext':
