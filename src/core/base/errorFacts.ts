@@ -95,6 +95,7 @@ export interface FactTypes {
   stage: string;
   status: number | string;
   subject: string;
+  sudo: string;
   target: string;
   time: string;
   to: number;
@@ -134,7 +135,7 @@ export interface FactsByCode {
   'connection.notEtcd': 'alert' | 'answer';
   'connection.noGrpc': 'version';
   'connection.tunnelDown': 'program' | 'target';
-  'connection.tunnelRefused': 'program' | 'target';
+  'connection.tunnelRefused': 'program' | 'target' | 'sudo';
   'tls.unknownAuthority': 'field' | 'issuer' | 'subject';
   'tls.expired': 'issuer' | 'subject' | 'validFrom' | 'validTo';
   'tls.notYetValid': 'issuer' | 'subject' | 'validFrom' | 'validTo';
@@ -204,7 +205,7 @@ export interface FactsByCode {
   'encryption.kmsFailed': 'bytes' | 'keyName' | 'provider' | 'socket' | 'version';
   'encryption.locked': 'keyName' | 'provider' | 'version';
   'configuration.invalid': 'field' | 'release';
-  'file.unreadable': 'file' | 'line' | 'message';
+  'file.unreadable': 'file' | 'line' | 'message' | 'target' | 'sudo';
   'file.notAnExport': 'line';
   'file.noTemporaryFolder': 'folder';
   'edit.invalid': 'column' | 'language' | 'line' | 'problems';

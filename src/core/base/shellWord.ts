@@ -15,3 +15,11 @@ export function shellWord(given: string): string {
   const parts = text.split(unsafeInSingleQuotes);
   return parts.map((part, index) => (index % 2 === 1 ? `"${part}"` : `'${part}'`)).join('');
 }
+
+/**
+ * Returns a value as a single word of a POSIX script that this process sends to a shell. Unlike {@link shellWord}, it
+ * changes nothing.
+ */
+export function singleQuoted(text: string): string {
+  return `'${text.replaceAll("'", `'\\''`)}'`;
+}

@@ -4,6 +4,8 @@ import { shellWord } from '../../core/base/shellWord';
 import { shortened, withSuggestion } from '../messageText';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';
+import { sentences } from './texts/errorText';
+import { sudoReason } from './texts/tunnelTexts';
 import { withoutWindowAdvice } from './windowAdvice';
 
 /** Their sentences are the same in a window and in a terminal. */
@@ -54,11 +56,15 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
     : l10n.t("'{0}' does not exist.", key);
 }
 
-function unreadableFileSentence({ facts: { path, reason } }: EtcdscopeError): string {
+function unreadableFileSentence({ facts }: EtcdscopeError): string {
+  const { path, reason } = facts;
   const name = shortened(String(path));
   const reasons: Readonly<Record<string, string>> = {
     ENOENT: l10n.t('{0} does not exist.', name),
-    EACCES: l10n.t('The current user has no permission to read {0}.', name),
+    EACCES: sentences(
+      l10n.t('The current user has no permission to read {0}.', name),
+      sudoReason(fact => facts[fact]),
+    ),
     notAFile: l10n.t('{0} is not a file.', name),
     notJson: l10n.t('{0} is not valid JSON. Open it in VS Code and correct it.', name),
     tooLarge: l10n.t('{0} is too large.', name),

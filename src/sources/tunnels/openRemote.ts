@@ -35,7 +35,7 @@ export interface RemoteTools extends ProgramTools {
      */
     mayRead(isRenewal: boolean): Promise<boolean>;
     /** Asks the user to copy files that only root can read. Returns true to read again. */
-    askForCopies(): Promise<boolean>;
+    askForCopies(error: EtcdscopeError): Promise<boolean>;
   };
 }
 
@@ -87,9 +87,11 @@ export async function openRemote(
         await keeper?.store(credentials);
         return credentials;
       } catch (error) {
-        if (!hasReason(error, 'onlyRoot') || !(await keeper?.askForCopies())) {
+        if (!hasReason(error, 'onlyRoot') || !(await keeper?.askForCopies(error))) {
           throw error;
         }
+        // The user wants to try again, which includes the question of sudo.
+        tools.sudo?.refusals.clear();
       }
     }
   };
@@ -127,7 +129,7 @@ export async function openRemote(
   }
 }
 
-function hasReason(error: unknown, reason: string): boolean {
+function hasReason(error: unknown, reason: string): error is EtcdscopeError {
   return isEtcdscopeError(error) && error.facts.reason === reason;
 }
 

@@ -13,10 +13,13 @@ import { shortened } from '../../report/messageText';
 import { type Asking, serveQuestions } from './askpass';
 import { findAskpassKind, writeAskpass } from './askpassProgram';
 import { guardScript } from './helperScripts';
+import type { SudoPasswords } from './sudoPasswords';
 
 export interface ProgramTools {
   /** Answers the questions of ssh. Without it, ssh asks in the terminal of this process. */
   readonly asking?: Asking | undefined;
+  /** Without it, sudo is used only if it requires no password. */
+  readonly sudo?: SudoPasswords | undefined;
   /** Receives the messages of the programs, each a short line without control characters. */
   readonly log?: ((line: string) => void) | undefined;
   /** True if ssh must fail instead of asking. */

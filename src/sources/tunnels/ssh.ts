@@ -175,6 +175,12 @@ export async function* streamFromHost(
   }
 }
 
+/** Returns the call of ssh that starts `sh` on a host. */
+export function shellCall(host: string, tools: ProgramTools): Invocation {
+  const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
+  return { program: 'ssh', target: host, reasons, args };
+}
+
 export function scriptCall(host: string, script: string, tools: ProgramTools): Invocation {
   const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
   return { program: 'ssh', target: host, reasons, args, input: `${script}\nexit 0\n` };

@@ -60,7 +60,7 @@ export function describeRefusal({
     case 'unreached':
       return [
         l10n.t('No etcd could be checked on {0}', names),
-        l10n.t('Name each control plane node with --ssh. That requires root, or sudo without a password.'),
+        l10n.t('Name each control plane node with --ssh. That requires root or sudo.'),
       ];
     case 'twins':
       return [

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type PodReason, podReasonTexts } from './certificatePodTexts';
-import type { ErrorSubject } from './errorText';
+import { type ErrorSubject, sentences } from './errorText';
 
 /** Why ssh, kubectl or talosctl failed: fact `reason` of `connection.tunnelDown` and `connection.tunnelRefused`. */
 export type TunnelReason =
@@ -30,6 +30,53 @@ export type TunnelReason =
   | 'portTaken'
   | 'ended'
   | PodReason;
+
+/** Why a shell on a host is not that of root: fact `sudo`. */
+export type SudoRefusal =
+  | 'local'
+  | 'missing'
+  | 'forbidden'
+  | 'needsTty'
+  | 'notAsked'
+  | 'declined'
+  | 'badPassword'
+  | 'wrongPassword'
+  | 'expired'
+  | 'otherQuestion';
+
+/** Returns why sudo was of no use, and what would fix it; undefined if the error is not about sudo. */
+export function sudoReason(fact: (name: 'sudo' | 'target') => string | undefined): string | undefined {
+  const names = { target: fact('target') ?? '' };
+  switch (fact('sudo') as SudoRefusal | undefined) {
+    case 'local':
+      return l10n.t('Run the command with sudo.');
+    case 'missing':
+      return l10n.t('sudo is not installed there. Sign in as root.');
+    case 'forbidden':
+      return l10n.t('sudo does not let your user run commands as root there. Sign in as a different user.');
+    case 'needsTty':
+      return l10n.t('sudo refuses sessions without a terminal there. Turn off requiretty for your user in sudoers.');
+    case 'notAsked':
+      return l10n.t(
+        'sudo requires a password there, which cannot be asked for here. Run etcdscope in a terminal with no pipe as its input, or use its commands in VS Code. For a script, sign in as root, or use NOPASSWD in sudoers.',
+      );
+    case 'declined':
+      return l10n.t('The password for sudo was not entered. Try again to enter it.');
+    case 'badPassword':
+      return l10n.t('The password for sudo was not sent, because it has a line break or is too long.');
+    case 'wrongPassword':
+      return l10n.t('sudo did not accept the password. Further wrong ones can lock your account.');
+    case 'expired':
+      return l10n.t('Your password or account there has expired. Sign in to {target} with ssh to renew it.', names);
+    case 'otherQuestion':
+      return l10n.t(
+        'sudo did not accept the password, or asks for something else, such as a code. Try sudo in a terminal on {target}.',
+        names,
+      );
+    case undefined:
+      return undefined;
+  }
+}
 
 /** Returns what went wrong with a program, and what would fix it. */
 export function tunnelReason(fact: ErrorSubject['fact']): string {
@@ -79,25 +126,29 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
     case 'notFound':
       return l10n.t('{program} did not find {path} in {target}. Correct it in the connection.', names);
     case 'onlyRoot':
-      return l10n.t(
-        'You cannot read {path} on {target}, and neither can sudo without a password. Copy the certificates and the key to ~/.etcd-certificates there.',
-        names,
+      return sentences(
+        l10n.t('Only root can read {path} on {target}.', names),
+        sudoReason(fact),
+        l10n.t('Or copy the certificates and the key to ~/.etcd-certificates there.'),
       );
     case 'nothingFound':
       return l10n.t('{program} found no etcd in {target}. Enter its endpoints and certificates yourself.', names);
     case 'noDataDirectory':
-      return l10n.t(
-        '{program} found no readable data directory of etcd on {target}. That requires a node of a member, and sudo without a password.',
-        names,
+      return sentences(
+        l10n.t(
+          '{program} found no readable data directory of etcd on {target}. That requires a node of a member, and root.',
+          names,
+        ),
+        sudoReason(fact),
       );
     case 'severalFound':
       return l10n.t('{program} found several in {target}: {path}. Choose one of them.', names);
     case 'silent':
       return l10n.t('Nothing answers through the tunnel of {program}. See the log for its messages.', names);
     case 'noSudo':
-      return l10n.t('Most logs on {target} can be read only as root, or with sudo without a password.', names);
+      return sentences(l10n.t('Only root can read most logs and files on {target}.', names), sudoReason(fact));
     case 'notRoot':
-      return l10n.t('A repair on {target} requires root, or ssh with sudo without a password.', names);
+      return sentences(l10n.t('A repair on {target} requires root.', names), sudoReason(fact));
     case 'locked':
       return l10n.t('A different repair is running on {target}, or its disk cannot be written.', names);
     case 'onlyOnNode':

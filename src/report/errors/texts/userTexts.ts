@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorFactName } from '../../../core/base/errors';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
+import { sudoReason } from './tunnelTexts';
 
 /** Returns the texts of errors about the user's own settings, files and edits. */
 export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'search' | 'cancelled'> {
@@ -70,6 +71,9 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
             '{path} cannot be read as a manifest or a configuration file of etcd. Choose a different one.',
             { path },
           );
+        }
+        if (fact('reason') === 'EACCES' && fact('sudo')) {
+          return sentences(l10n.t('The current user has no permission to read {0}.', path), sudoReason(fact));
         }
         const edit = ending(fact('connectionId', 'endpoint'), () =>
           l10n.t('Edit {cluster} and choose a different file.', { cluster }),

@@ -1,14 +1,18 @@
 /** The questions of connections that use ssh, kubectl or talosctl. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { EtcdscopeError } from '../../../core/base/errors';
 import { describePod, type PodPlan } from '../../../report/certificatePodQuestion';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { sentences } from '../../../report/errors/texts/errorText';
+import { sudoReason } from '../../../report/errors/texts/tunnelTexts';
 import { shortened } from '../../../report/messageText';
 import type { SshQuestion } from '../../../sources/tunnels/askpass';
 import type { PodApprover } from '../../../sources/tunnels/certificatePod';
 import { copyCommand } from '../../../sources/tunnels/nodeFinder';
 import type { RemoteTools } from '../../../sources/tunnels/openRemote';
 import type { ProgramTools } from '../../../sources/tunnels/programs';
+import type { SudoQuestion } from '../../../sources/tunnels/sudoPasswords';
 import { confirmDanger } from '../dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { Log } from '../log';
@@ -18,10 +22,17 @@ import { askHidden } from './secretPrompts';
 
 /** The answers to questions of ssh. They stay in memory until the window closes. */
 const answers = new Map<string, string>();
+/** The passwords that sudo has accepted, by host. They stay as long. */
+const accepted = new Map<string, string>();
 const maxQuestionLines = 10;
 
+/** Returns the tools for one command of the user. A question of sudo that is closed is not repeated with them. */
 export function programTools(log: Log): ProgramTools {
-  return { asking: { ask: askForSsh, answers }, log: line => log.info(line) };
+  return {
+    asking: { ask: askForSsh, answers },
+    sudo: { ask: askForSudo, accepted, refusals: new Map() },
+    log: line => log.info(line),
+  };
 }
 
 export function remoteTools(
@@ -36,7 +47,7 @@ export function remoteTools(
       stored: async () => JSON.parse((await secrets.get(configuration, 'credentials')) ?? 'null') ?? undefined,
       store: credentials => store(configuration, 'credentials', JSON.stringify(credentials)),
       mayRead: isRenewal => confirmReading(configuration, isRenewal),
-      askForCopies: () => askForCopies(configuration),
+      askForCopies: error => askForCopies(configuration, error),
     },
   };
 }
@@ -83,6 +94,13 @@ async function askForSsh({ host, kind, text }: SshQuestion, signal: AbortSignal)
   return isConfirmed ? 'yes' : undefined;
 }
 
+function askForSudo({ host, wasRefused }: SudoQuestion, signal: AbortSignal): Promise<string | undefined> {
+  const prompt = wasRefused
+    ? l10n.t('sudo did not accept the password. Enter it again.')
+    : l10n.t('Your password on this host. It stays in memory until the window closes.');
+  return askHidden({ title: l10n.t('Password for sudo on {0}', host), prompt }, signal);
+}
+
 function filesOf({ tls }: ConnectionConfiguration): readonly string[] {
   return tls?.source ? [tls.caFile, tls.certificateFile, tls.keyFile].filter(file => file !== undefined) : [];
 }
@@ -109,16 +127,17 @@ function phraseReadingQuestion({ name, ssh = '', kubectl, tls }: ConnectionConfi
   return l10n.t("Read the certificates and the private key of '{0}' on {1}?", name, shortened(ssh));
 }
 
-async function askForCopies(configuration: ConnectionConfiguration): Promise<boolean> {
+async function askForCopies(configuration: ConnectionConfiguration, { facts }: EtcdscopeError): Promise<boolean> {
   const command = copyCommand(filesOf(configuration));
+  const detail = sentences(
+    sudoReason(name => facts[name]),
+    l10n.t('Or run this command there. It copies the files for you:\n\n{0}', command),
+  );
   const [copy, again] = [l10n.t('Copy Command'), l10n.t('Read Again')];
   for (;;) {
     const answer = await showInformationMessage(
-      l10n.t(
-        'Only root can read the certificates on {0}, and sudo is missing or requires a password.',
-        configuration.ssh ?? '',
-      ),
-      { modal: true, detail: l10n.t('Run this command there. It copies the files for you:\n\n{0}', command) },
+      l10n.t('Only root can read the certificates on {0}.', facts.target ?? ''),
+      { modal: true, detail },
       copy,
       again,
     );
