@@ -26,7 +26,7 @@ export async function findAuditLog(paths: readonly string[], signal: AbortSignal
  * @throws UsageError if there is nothing.
  */
 export async function collectDiagnostics(paths: readonly string[], session: Session): Promise<Sources['diagnostics']> {
-  const { options, signal } = session;
+  const { options, signal, programs } = session;
   const typed = options.endpoints ?? options.discoverySrv;
   const { connection = [], snapshot = [], wal = [], ssh: hosts = [], kubeNamespace: namespace } = options;
   const { gatherDiagnostics, probeThisMachine, sourcesOfConnection } = await load();
@@ -60,7 +60,7 @@ export async function collectDiagnostics(paths: readonly string[], session: Sess
     pods: context === undefined ? reached.find(each => each.pods)?.pods : { context, namespace },
     endpoints: reached.flatMap(each => each.endpoints ?? []),
   };
-  return gatherDiagnostics(sources, { signal });
+  return gatherDiagnostics(sources, { signal, programs });
 }
 
 /**
@@ -68,7 +68,7 @@ export async function collectDiagnostics(paths: readonly string[], session: Sess
  * @throws UsageError if the options name a cluster in any other way, or if this machine has no member.
  */
 export async function openNamedNodes(session: Session): Promise<Sources['nodes'] & { close(): Promise<void> }> {
-  const { options, signal } = session;
+  const { options, signal, programs } = session;
   const { ssh: hosts = [], connection, snapshot, wal, endpoints, discoverySrv, kubeContext } = options;
   const { openNodes, probeThisMachine } = await load();
   if ((connection ?? snapshot ?? wal ?? endpoints ?? discoverySrv ?? kubeContext) !== undefined) {
@@ -80,7 +80,12 @@ export async function openNamedNodes(session: Session): Promise<Sources['nodes']
   session.reviewSettings();
   const login = readLogin(readGivenForTunnel(options), resolve);
   const entries = (await readSettings(options)).files.flatMap(file => file.entries);
-  return openNodes({ hosts, login: { ...login, password: passwordFor(login, options) }, connections: () => entries });
+  return openNodes({
+    hosts,
+    programs,
+    login: { ...login, password: passwordFor(login, options) },
+    connections: () => entries,
+  });
 }
 
 /** Milliseconds. Under `ssh HOST etcdscope diagnose`, the input is a pipe that neither delivers nor ends. */

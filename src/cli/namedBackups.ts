@@ -15,7 +15,10 @@ import { UsageError } from './terminal';
  * error: that is when backups are needed.
  * @throws UsageError; EtcdscopeError if nothing but a cluster is named, and that cannot be reached.
  */
-export async function openNamedBackups(paths: readonly string[], { options, sources }: Session): Promise<BackupSource> {
+export async function openNamedBackups(
+  paths: readonly string[],
+  { options, sources, programs }: Session,
+): Promise<BackupSource> {
   const { connection: [name] = [], ssh: [host] = [], snapshot, wal, encryptionConfiguration } = options;
   if (snapshot || wal || paths.includes('')) {
     throw new UsageError(
@@ -36,7 +39,7 @@ export async function openNamedBackups(paths: readonly string[], { options, sour
   return {
     locations,
     connection,
-    access: openBackupAccess({}, locations.includes(pipeName) ? await sources.localPath(pipeName) : undefined),
+    access: openBackupAccess(programs, locations.includes(pipeName) ? await sources.localPath(pipeName) : undefined),
     cluster: hasCluster ? await sources.main(true).then(source => source as ClusterSource, explain) : undefined,
     keyFile: encryptionConfiguration && resolve(encryptionConfiguration),
     login: { username, password: username && passwordFor({ username }, options) },

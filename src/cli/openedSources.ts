@@ -14,6 +14,7 @@ import { openClusterSource } from '../sources/openCluster';
 import { findProtection } from '../sources/settings/protection';
 import type { PodApprover } from '../sources/tunnels/certificatePod';
 import type { RemoteCredentials, RemoteTools } from '../sources/tunnels/openRemote';
+import type { SudoPasswords } from '../sources/tunnels/sudoPasswords';
 import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
 import {
   flagConnection,
@@ -37,6 +38,7 @@ interface Person {
   /** Called before the settings of etcdctl are used. */
   readonly reviewSettings?: () => void;
   readonly podApprover?: PodApprover;
+  readonly sudo?: SudoPasswords;
 }
 
 /** A source that can be closed before the command ends. */
@@ -161,7 +163,9 @@ export class OpenedSources {
       throw new UsageError('- reads a backup from a pipe, but the input is a terminal.');
     }
     const { fetchFile } = await import('../sources/backups');
-    return (await getOrCreate(this.copies, location, () => fetchFile(location, {}, this.signal))).path;
+    return (
+      await getOrCreate(this.copies, location, () => fetchFile(location, { sudo: this.person.sudo }, this.signal))
+    ).path;
   }
 
   async cluster(named: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<OpenedSource> {
@@ -178,7 +182,7 @@ export class OpenedSources {
       throw new UsageError(`'${name}' requires the password of ${username}. ${advice}`);
     }
     let passphrase = process.env.ETCDSCOPE_KEY_PASSPHRASE;
-    const programs = { keeper: keepInMemory(), podApprover: this.person.podApprover };
+    const programs = { keeper: keepInMemory(), podApprover: this.person.podApprover, sudo: this.person.sudo };
     const open = async (wanted: ConnectionConfiguration) => {
       const configuration = this.register(wanted);
       const opened = await openClusterSource(

@@ -8,6 +8,8 @@ import { isLoopback } from '../core/base/loopback';
 import { shortened } from '../report/messageText';
 import { SettingError } from '../sources/etcdctl/givenSettings';
 import { removeLeftovers } from '../sources/files/temporaryFolder';
+import type { ProgramTools } from '../sources/tunnels/programs';
+import type { SudoQuestion } from '../sources/tunnels/sudoPasswords';
 import { reviewOptions } from './etcdctlOptions';
 import { OpenedSources } from './openedSources';
 import { terminalPodApprover } from './podApprover';
@@ -50,6 +52,14 @@ export class Session {
   readonly signal = this.controller.signal;
   /** If the reader of the output exits, the command stops, unless it is changing a cluster: that would leave the change half done. */
   readonly terminal = new Terminal(() => this.isChanging || this.controller.abort());
+  /** For ssh. It asks its own questions in the terminal. */
+  readonly programs = {
+    sudo: {
+      ask: this.terminal.canAsk ? (question, signal) => this.askForSudo(question, signal) : undefined,
+      accepted: new Map(),
+      refusals: new Map(),
+    },
+  } satisfies ProgramTools;
   options: SourceOptions & { readonly dryRun?: boolean } = {};
   isJson = false;
   /** True once the command has begun to write to a cluster. */
@@ -69,6 +79,7 @@ export class Session {
     this.opened ??= new OpenedSources(options, terminal, signal, {
       reviewSettings: () => this.reviewSettings(),
       podApprover: terminalPodApprover(options, terminal, signal),
+      sudo: this.programs.sudo,
     });
     return this.opened;
   }
@@ -137,6 +148,13 @@ export class Session {
     }
     // Once a change has begun, the exit code is about the change.
     process.exitCode = terminal.failure && !this.isChanging ? exitCodes.error : this.exitCode;
+  }
+
+  private askForSudo({ host, wasRefused }: SudoQuestion, signal: AbortSignal): Promise<string | undefined> {
+    if (wasRefused) {
+      this.terminal.warn('sudo did not accept the password.');
+    }
+    return this.terminal.askSecret(`Password for sudo on ${host} (empty to skip):`, signal);
   }
 
   private interrupt(): void {

@@ -1,5 +1,6 @@
 /** The standard streams of a command: results go to the output, everything else to the error stream. */
 import { addAbortSignal } from 'node:stream';
+import { isatty } from 'node:tty';
 import { EtcdscopeError, throwIfAborted } from '../core/base/errors';
 import { type TextOptions, terminalText } from '../report/writers/reportText';
 
@@ -103,12 +104,17 @@ export class Terminal {
     return length > 0 ? Buffer.concat(chunks) : undefined;
   }
 
+  /** True if a person can answer a question. */
+  get canAsk(): boolean {
+    return isatty(0) && isatty(2);
+  }
+
   /**
    * Prints paragraphs, and asks a question that only `y` or `yes` confirms. Returns undefined if there is no terminal.
    * @throws `cancelled`.
    */
   async confirm(paragraphs: readonly string[], question: string, signal: AbortSignal): Promise<boolean | undefined> {
-    if (!process.stdin.isTTY || !process.stderr.isTTY) {
+    if (!this.canAsk) {
       return undefined;
     }
     const { createInterface } = await import('node:readline');
@@ -128,13 +134,14 @@ export class Terminal {
    * Asks without echoing the input. Returns undefined if there is no terminal.
    * @throws `cancelled`.
    */
-  async askSecret(question: string): Promise<string | undefined> {
-    if (!process.stdin.isTTY || !process.stderr.isTTY) {
+  async askSecret(question: string, signal?: AbortSignal): Promise<string | undefined> {
+    if (!this.canAsk) {
       return undefined;
     }
+    this.clearProgress();
     const { createInterface } = await import('node:readline');
     // readline echoes nothing if it has no output stream.
-    const lines = createInterface({ input: process.stdin, terminal: true, historySize: 0 });
+    const lines = createInterface({ input: process.stdin, terminal: true, historySize: 0, signal });
     process.stderr.write(`${terminalText(question)} `);
     try {
       return await new Promise((resolve, reject) => {

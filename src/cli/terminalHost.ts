@@ -14,7 +14,9 @@ interface CommandLine {
 
 /** Returns the host of the command line for `runCapability`. */
 export function createTerminalHost(session: Session, { title, values, auditLogs }: CommandLine): Host {
-  const { terminal, signal } = session;
+  const { terminal, signal, programs } = session;
+  // A health check limits its time for backups, so it cannot wait for a password.
+  const sudo = { ...programs.sudo, ask: undefined };
   return {
     medium: 'terminal',
     signal,
@@ -31,7 +33,7 @@ export function createTerminalHost(session: Session, { title, values, auditLogs 
       return isNeeded ? session.atRestOf(source) : undefined;
     },
     findAuditLog: async () => auditLogs && findAuditLog(auditLogs, signal),
-    openBackups: async () => (await import('../sources/backups')).openBackupAccess(),
+    openBackups: async () => (await import('../sources/backups')).openBackupAccess({ sudo }),
     readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
     askNewPassword: user => askNewPassword(terminal, user),
     createConcealer: () => undefined,

@@ -15,12 +15,13 @@ import {
   statRegularFile,
 } from '../../core/base/regularFile';
 import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/remotePath';
+import { singleQuoted } from '../../core/base/shellWord';
 import { limited, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
 import { headBytes, type StoredFile } from '../../core/snapshot/backups/backupRows';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
-import { singleQuoted } from '../nodes/runProbe';
+import { mayExist } from '../nodes/probeScript';
 import type { ProgramTools } from '../tunnels/programs';
-import { chooseUser, runOnHost, streamFromHost } from '../tunnels/ssh';
+import { openRootShell } from '../tunnels/rootShell';
 
 /** Enough for `DATE/etc/kubernetes/pki/ca.key`. */
 const maxDepth = 5;
@@ -97,7 +98,8 @@ async function readHead(path: string): Promise<Uint8Array> {
  * could forge a row.
  */
 const listScript = String.raw`
-[ -e "$1" ] || { echo "@error ENOENT"; exit; }
+export LC_ALL=C
+may_exist "$1" || { echo "@error ENOENT"; exit; }
 [ -r "$1" ] || { echo "@error EACCES"; exit; }
 if [ -d "$1" ]; then
   cd "$1" && all=$(find . -maxdepth ${maxDepth} '(' -name '.?*' -o -name lost+found -o -name '*
@@ -109,18 +111,25 @@ printf %s "$all" | sort -rn | head -n ${maxListed} | while read -r time size nam
   printf '@file %s %s %s %s\n' "$time" "$size" "$(head -c ${headBytes} "$name" | base64 | tr -d '\n')" "$name"
 done`;
 
+/** Succeeds if root would find nothing more than the user does. */
+const isAllReadable = `! may_exist "$1" ||
+[ -z "$(find -H "$1" -maxdepth ${maxDepth} ! -path "$1" '(' -name '.?*' -o -name lost+found ')' -prune -o ! -readable -print 2>&1)" ]`;
+
 function quotePath(path: string): string {
-  return path.startsWith('~/') ? `"$HOME"/${singleQuoted(path.slice(2))}` : singleQuoted(path);
+  return path.startsWith('~/') ? `"$ETCDSCOPE_HOME"/${singleQuoted(path.slice(2))}` : singleQuoted(path);
 }
 
 async function listRemote({ host, path }: RemotePath, tools: ProgramTools, signal: AbortSignal): Promise<Listing> {
-  const script = `${chooseUser}$as env LC_ALL=C sh -c ${singleQuoted(listScript)} sh ${quotePath(path)} </dev/null`;
-  const output = await runOnHost(host, script, tools, signal);
+  const start = `${mayExist}\nset -- ${quotePath(path)}\n`;
+  const { shell, refusal } = await openRootShell(host, { programs: tools, signal, unless: start + isAllReadable });
+  const output = await shell.read(start + listScript);
   const count = /^@count (\d{1,9})$/m.exec(output)?.[1];
   if (count === undefined) {
     throw new EtcdscopeError('file.unreadable', {
       path: `${host}:${path}`,
       reason: /^@error (\w{1,9})$/m.exec(output)?.[1] ?? 'EIO',
+      target: host,
+      sudo: refusal,
     });
   }
   const files = output.split('\n').flatMap((line): StoredFile[] => {
@@ -140,18 +149,21 @@ async function listRemote({ host, path }: RemotePath, tools: ProgramTools, signa
   return { files: files.slice(0, maxListed), omitted: Math.max(0, Number(count) - maxListed) };
 }
 
-function streamRemote(
+async function* streamRemote(
   { host, path }: RemotePath,
   bytes: number,
   tools: ProgramTools,
   signal: AbortSignal,
-): AsyncIterable<Uint8Array> {
-  return streamFromHost(
-    host,
-    `${chooseUser}$as head -c ${bytes} ${quotePath(path)} </dev/null || exit 1`,
-    tools,
-    signal,
-  );
+): AsyncGenerator<Uint8Array, void> {
+  const file = quotePath(path);
+  const unless = `${mayExist}\n[ -r ${file} ] || ! may_exist ${file}`;
+  const { shell, refusal } = await openRootShell(host, { programs: tools, signal, unless });
+  if (refusal) {
+    await shell.close();
+    const facts = { path: `${host}:${path}`, reason: 'EACCES', target: host, sudo: refusal };
+    throw new EtcdscopeError('file.unreadable', facts);
+  }
+  yield* shell.stream(`head -c ${bytes} ${file} || exit 1`);
 }
 
 export async function readStoredFile(

@@ -1,5 +1,6 @@
 /** What the probe of a node gives to a diagnosis. */
 
+import { EtcdscopeError } from '../../core/base/errors';
 import { hasMember, type NodeProfile } from '../../core/nodes/nodeProfile';
 import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
@@ -56,7 +57,11 @@ export async function* nodeDiagnostics(
   if (host === undefined && profile.isRunning === false && (await isDataDirectory(path))) {
     yield { name: name + profile.dataDirectory, kind: 'dataDirectory', path };
   }
-  if (!profile.isComplete || (texts.length === 0 && !hasMember(profile))) {
-    throw programError({ program: 'ssh', target: host ?? name }, profile.isComplete ? 'nothingFound' : 'noSudo');
+  const destination = { program: 'ssh', target: host ?? name } as const;
+  if (!profile.isComplete) {
+    throw new EtcdscopeError('connection.tunnelRefused', { ...destination, reason: 'noSudo', sudo: output.refusal });
+  }
+  if (texts.length === 0 && !hasMember(profile)) {
+    throw programError(destination, 'nothingFound');
   }
 }

@@ -1,13 +1,13 @@
 /** Opens a shell of root on a node: through one session of ssh, or on this machine. */
 
-import { randomBytes } from 'node:crypto';
-import { PassThrough } from 'node:stream';
 import { throwIfAborted } from '../../core/base/errors';
+import { singleQuoted } from '../../core/base/shellWord';
 import { nodeFolder } from '../../core/nodes/drivers/driver';
 import { lockFile, lockSeconds, type NodeShell, type ScriptResult } from '../../core/repair/nodeShell';
-import { type Invocation, maxStartMilliseconds, programError, superviseProgram } from '../tunnels/programs';
-import { scriptCall } from '../tunnels/ssh';
-import { type ProbeOptions, singleQuoted } from './runProbe';
+import type { HostShell } from '../tunnels/hostShell';
+import { programError } from '../tunnels/programs';
+import { openRootShell, rootError } from '../tunnels/rootShell';
+import type { ProbeOptions } from './runProbe';
 
 export interface ShellOptions extends Pick<ProbeOptions, 'programs' | 'signal'> {
   /** True to hold the lock of the node until the shell ends. */
@@ -19,8 +19,6 @@ export interface ShellOptions extends Pick<ProbeOptions, 'programs' | 'signal'> 
 /** sshd notices a lost client only after hours. So the shell ends without requests, and this side sends one regularly. */
 const [idleSeconds, heartbeatMilliseconds] = [90, 20_000];
 const maxScriptMilliseconds = 30 * 60 * 1000;
-/** Characters: enough for a journal. */
-const maxOutput = 1024 * 1024;
 
 /**
  * Returns the program that runs each line of its input as a script. `head` may read ahead, because nothing is sent before its answer. A
@@ -43,101 +41,62 @@ done`;
  * @throws EtcdscopeError as `superviseProgram`, and with the reasons `notRoot` and `locked`.
  */
 export async function openShell(host: string | undefined, options: ShellOptions): Promise<NodeShell> {
-  const shell = new RootShell(host, options);
+  const root = await openRootShell(host, options);
+  const { shell } = root;
   try {
-    await shell.start();
-    return shell;
+    if (root.refusal) {
+      throw rootError(root, 'notRoot');
+    }
+    const { word } = await shell.exchange(`exec sh -c ${singleQuoted(writeServer(shell.mark, options.locks))}\n`);
+    if (word !== 'ready') {
+      throw programError(shell.destination, 'locked');
+    }
+    return new ScriptServer(shell, options);
   } catch (error) {
     await shell.close();
     throw error;
   }
 }
 
-class RootShell implements NodeShell {
-  private readonly mark = `@${randomBytes(12).toString('hex')}`;
-  private readonly input = new PassThrough();
-  private readonly stop = new AbortController();
-  private readonly call: Invocation;
-  /** Rejects when the program has ended, for whatever reason. */
-  private readonly ended: Promise<never>;
-  private output = '';
-  private onOutput: (() => void) | undefined;
+/** Sends scripts to the program of {@link writeServer}. */
+class ScriptServer implements NodeShell {
   private queue: Promise<unknown> = Promise.resolve();
-  private heartbeat: NodeJS.Timeout | undefined;
+  private pending = 0;
+  private readonly heartbeat = setInterval(() => this.keepAlive(), heartbeatMilliseconds);
 
   constructor(
-    private readonly host: string | undefined,
+    private readonly shell: HostShell,
     private readonly options: ShellOptions,
-  ) {
-    const { programs, signal } = options;
-    this.call = {
-      ...(host === undefined
-        ? { program: 'sh', target: 'localhost', reasons: [], args: () => [] }
-        : scriptCall(host, '', programs)),
-      input: this.input,
-      onOutput: text => {
-        this.output = (this.output + text).slice(-maxOutput);
-        this.onOutput?.();
-      },
-    };
-    this.ended = superviseProgram(this.call, programs, AbortSignal.any([signal, this.stop.signal])).then(
-      () => Promise.reject(programError(this.call, 'ended')),
-      error => Promise.reject(this.stop.signal.aborted ? programError(this.call, 'ended') : error),
-    );
-    this.ended.catch(() => undefined);
-  }
-
-  async start(): Promise<void> {
-    const sudo = this.host === undefined ? 'false' : "sudo -n true </dev/null && as='sudo -n'";
-    const server = singleQuoted(writeServer(this.mark, this.options.locks));
-    const launch = `{ as=; [ "$(id -u)" = 0 ] || { ${sudo}; } || { echo ${this.mark} notRoot; exit; }; exec $as sh -c ${server}; }\n`;
-    const { word } = await this.exchange(launch, maxStartMilliseconds);
-    if (word !== 'ready') {
-      throw programError(this.call, word === 'locked' ? 'locked' : 'notRoot');
-    }
-    this.heartbeat = setInterval(() => this.onOutput ?? this.run('true').catch(() => undefined), heartbeatMilliseconds);
-  }
+  ) {}
 
   run(script: string, input?: Uint8Array): Promise<ScriptResult> {
-    const result = this.queue.then(async () => {
-      throwIfAborted(this.options.signal);
-      const variables = Object.entries(this.options.variables ?? {}).map(
-        ([name, value]) => `export ${name}=${singleQuoted(value)}`,
-      );
-
-      const lines = [...variables, input ? `echo ${this.mark} send` : 'exec </dev/null', script];
-      const first = await this.exchange(`${this.mark} ${Buffer.from(lines.join('\n')).toString('base64')}\n`);
-      const { word, output } = input && first.word === 'send' ? await this.exchange(input) : first;
-      return { isSuccess: word === '0', output };
-    });
+    this.pending++;
+    const result = this.queue.then(() => this.runNow(script, input)).finally(() => this.pending--);
     this.queue = result.catch(() => undefined);
     return result;
   }
 
-  async close(): Promise<void> {
+  close(): Promise<void> {
     clearInterval(this.heartbeat);
-    this.input.end();
-    this.stop.abort();
-    await this.ended.catch(() => undefined);
+    return this.shell.close();
   }
 
-  /** Sends something, and returns the output up to the next mark, and the word after that. */
-  private async exchange(request: string | Uint8Array, limit = maxScriptMilliseconds) {
-    const timer = setTimeout(() => this.stop.abort(), limit);
-    const reply = new Promise<{ word: string; output: string }>(resolve => {
-      this.onOutput = () => {
-        const match = new RegExp(`${this.mark} (\\w+)\n`).exec(this.output);
-        if (match) {
-          resolve({ word: match[1] ?? '', output: this.output.slice(0, match.index) });
-          this.output = this.output.slice(match.index + match[0].length);
-          this.onOutput = undefined;
-        }
-      };
-    });
-    if (this.input.writable) {
-      this.input.write(request);
+  private keepAlive(): void {
+    if (this.pending === 0) {
+      this.run('true').catch(() => undefined);
     }
-    this.onOutput?.();
-    return Promise.race([reply, this.ended]).finally(() => clearTimeout(timer));
+  }
+
+  private async runNow(script: string, input: Uint8Array | undefined): Promise<ScriptResult> {
+    throwIfAborted(this.options.signal);
+    const { mark } = this.shell;
+    const exchange = (request: string | Uint8Array) => this.shell.exchange(request, maxScriptMilliseconds);
+    const variables = Object.entries(this.options.variables ?? {}).map(
+      ([name, value]) => `export ${name}=${singleQuoted(value)}`,
+    );
+    const lines = [...variables, input ? `echo ${mark} send` : 'exec </dev/null', script];
+    const first = await exchange(`${mark} ${Buffer.from(lines.join('\n')).toString('base64')}\n`);
+    const { word, output } = input && first.word === 'send' ? await exchange(input) : first;
+    return { isSuccess: word === '0', output };
   }
 }

@@ -43,10 +43,10 @@ done
 
 /** The kubelet reads every file of its folder whose name does not begin with a dot (kubernetes, pkg/kubelet/config/file.go). */
 const files = String.raw`
-export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"; as=
-[ "$(id -u)" = 0 ] || { [ -n "$may_sudo" ] && sudo -n true && as='sudo -n'; } 2>/dev/null </dev/null || part onlyRoot
+export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"
+[ "$(id -u)" = 0 ] || part onlyRoot
 limit=; command -v timeout >/dev/null && limit='timeout 15'
-run() { $as $limit "$@" 2>/dev/null </dev/null; }
+run() { $limit "$@" 2>/dev/null </dev/null; }
 each() { kind=$1; shift; while read -r file; do [ -z "$file" ] || { part "$kind" "${'$'}{file#"$root"}"; "$@" "$file"; }; done; }
 filter() { head -c 200000 | awk '${settingsFilter}'; }
 settings() { run head -c 200000 -- "$1" | filter; }
@@ -134,11 +134,11 @@ newest 4 "$root/var/log/pods" '(' -path '*/kube-system_etcd-*/etcd/*' -o -path '
 newest 1 "$root/var/log/pods" -path '*/kube-system_*/kube-apiserver/*' | each log client_log
 newest 1 "$root/var/log/etcd" "$root/var/log/etcd.log" | each log log
 for name in $(run docker ps --all --format '{{.Names}}' | grep -E '^[A-Za-z0-9._-]*etcd[0-9]*$' | head -n 2); do
-  part log "/docker/$name"; $as $limit docker logs --timestamps --tail ${maxLogLines} "$name" 2>&1 </dev/null | last
+  part log "/docker/$name"; $limit docker logs --timestamps --tail ${maxLogLines} "$name" 2>&1 </dev/null | last
 done
 `;
 
-/** Each requires the variables `mark`, `root` and `may_sudo`. */
+/** Each requires the variables `mark` and `root`. */
 export const probeScripts: Readonly<Record<ProbeDepth, string>> = {
   outline,
   profile: outline + files + system,

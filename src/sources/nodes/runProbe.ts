@@ -3,7 +3,10 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { EtcdscopeError } from '../../core/base/errors';
+import { singleQuoted } from '../../core/base/shellWord';
+import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
 import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools } from '../tunnels/programs';
+import { openRootShell } from '../tunnels/rootShell';
 import { runOnHost } from '../tunnels/ssh';
 import { type ProbeDepth, probeScripts } from './probeScript';
 
@@ -25,7 +28,11 @@ const maxParts = 500;
 
 /** What the script has printed. */
 export class ProbeOutput {
-  constructor(private readonly parts: readonly ProbePart[]) {}
+  /** @param refusal Why the script could not run as root, if it has not. */
+  constructor(
+    private readonly parts: readonly ProbePart[],
+    readonly refusal?: SudoRefusal,
+  ) {}
 
   all(...kinds: readonly string[]): readonly ProbePart[] {
     return this.parts.filter(({ kind }) => kinds.includes(kind));
@@ -52,21 +59,24 @@ export async function runProbe(
 ): Promise<ProbeOutput> {
   // A log can contain any fixed text.
   const mark = `@${randomBytes(12).toString('hex')}`;
-  const variables = [
-    `mark=${mark}`,
-    `root=${root === undefined ? '$ETCDSCOPE_ROOT' : singleQuoted(root)}`,
-    `may_sudo=${host === undefined ? '' : 'yes'}`,
-  ];
-  const script = variables.join('; ') + probeScripts[depth];
-  const output = await (host === undefined ? runHere(script, signal) : runOnHost(host, script, programs, signal));
+  const script = `mark=${mark}; root=${root === undefined ? '$ETCDSCOPE_ROOT' : singleQuoted(root)}${probeScripts[depth]}`;
+  if (host === undefined) {
+    return new ProbeOutput(splitParts(await runHere(script, signal), mark), 'local');
+  }
+  if (depth === 'outline') {
+    return new ProbeOutput(splitParts(await runOnHost(host, script, programs, signal), mark));
+  }
+  const { shell, refusal } = await openRootShell(host, { programs, signal });
+  return new ProbeOutput(splitParts(await shell.read(script), mark), refusal);
+}
+
+function splitParts(output: string, mark: string): readonly ProbePart[] {
   // The output before the first mark is dropped, because a login script can print anything.
   const [, ...parts] = output.split(`\n${mark} `, maxParts);
-  return new ProbeOutput(
-    parts.map(part => {
-      const [head = '', kind = '', path = ''] = /^(\w+) ?(.*)\n?/.exec(part) ?? [];
-      return { kind, path, text: part.slice(head.length) };
-    }),
-  );
+  return parts.map(part => {
+    const [head = '', kind = '', path = ''] = /^(\w+) ?(.*)\n?/.exec(part) ?? [];
+    return { kind, path, text: part.slice(head.length) };
+  });
 }
 
 function runHere(script: string, signal: AbortSignal): Promise<string> {
@@ -81,8 +91,4 @@ function runHere(script: string, signal: AbortSignal): Promise<string> {
     });
     child.stdin?.on('error', () => undefined).end(`${script}\nexit 0\n`);
   });
-}
-
-export function singleQuoted(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
 }

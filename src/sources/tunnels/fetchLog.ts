@@ -4,7 +4,7 @@ import { replacePrivateFile } from '../../core/base/partialFiles';
 import { shellWord } from '../../core/base/shellWord';
 import { collectFromDistributions } from '../../core/nodes/distributions';
 import { type ProgramTools, programError } from './programs';
-import { chooseUser, streamFromHost } from './ssh';
+import { openRootShell, rootError } from './rootShell';
 
 /**
  * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For `ETCDSCOPE_ROOT`, see
@@ -12,10 +12,10 @@ import { chooseUser, streamFromHost } from './ssh';
  */
 const search = String.raw`
 running=$([ -n "$ETCDSCOPE_ROOT" ] || ps -eo user:32,args 2>/dev/null | sed -nE 's,^(root|etcd) +([^ ]*/)?etcd (.* )?--data-dir[= ](/[A-Za-z0-9_./-]+).*,\4,p')
-configured=$($as sed -nE "s,^ETCD_DATA_DIR=[\"']?(/[A-Za-z0-9_./-]+).*,\1,p" "$ETCDSCOPE_ROOT/etc/default/etcd" "$ETCDSCOPE_ROOT/etc/etcd.env" "$ETCDSCOPE_ROOT/etc/etcd/etcd.conf" 2>/dev/null </dev/null)
+configured=$(sed -nE "s,^ETCD_DATA_DIR=[\"']?(/[A-Za-z0-9_./-]+).*,\1,p" "$ETCDSCOPE_ROOT/etc/default/etcd" "$ETCDSCOPE_ROOT/etc/etcd.env" "$ETCDSCOPE_ROOT/etc/etcd/etcd.conf" 2>/dev/null)
 for data in $running $configured ${collectFromDistributions('dataDirectory').join(' ')} /var/lib/etcd/default; do
-  if $as test -d "$ETCDSCOPE_ROOT$data/member/wal" </dev/null; then
-    $as tar -C "$ETCDSCOPE_ROOT$data" -czf - --exclude='*.tmp' member/snap member/wal </dev/null
+  if test -d "$ETCDSCOPE_ROOT$data/member/wal"; then
+    tar -C "$ETCDSCOPE_ROOT$data" -czf - --exclude='*.tmp' member/snap member/wal
     [ $? -le 1 ] || exit 1
     break
   fi
@@ -24,8 +24,8 @@ done
 
 /** Packs what is left in a known data directory. */
 const pack = (directory: string) => `data=${shellWord(directory)}
-$as test -d "$data/member" </dev/null || exit 0
-$as tar -C "$data" -czf - --exclude='*.tmp' member </dev/null; [ $? -le 1 ] || exit 1`;
+test -d "$data/member" || exit 0
+tar -C "$data" -czf - --exclude='*.tmp' member; [ $? -le 1 ] || exit 1`;
 
 /** The maximum size of the archive, in bytes: twice the largest database that etcd recommends. */
 const maxBytes = 16 * 1024 ** 3;
@@ -41,18 +41,19 @@ export function fetchLog(
   signal: AbortSignal,
   dataDirectory?: string,
 ): Promise<void> {
-  const script = chooseUser + (dataDirectory === undefined ? search : pack(dataDirectory));
+  const script = dataDirectory === undefined ? search : pack(dataDirectory);
   async function* chunks() {
+    const root = await openRootShell(host, { programs: tools, signal });
     let size = 0;
-    for await (const chunk of streamFromHost(host, script, tools, signal)) {
+    for await (const chunk of root.shell.stream(script)) {
       size += chunk.length;
       if (size > maxBytes) {
-        throw programError({ program: 'ssh', target: host }, 'ended');
+        throw programError(root.shell.destination, 'ended');
       }
       yield chunk;
     }
     if (size === 0) {
-      throw programError({ program: 'ssh', target: host }, 'noDataDirectory');
+      throw rootError(root, 'noDataDirectory');
     }
   }
   return replacePrivateFile(path, chunks());

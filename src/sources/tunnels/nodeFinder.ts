@@ -1,12 +1,13 @@
 /** Finds the etcd of a control plane node, and reads its certificates there. */
 
 import { posix } from 'node:path';
-import { shellWord } from '../../core/base/shellWord';
+import { shellWord, singleQuoted } from '../../core/base/shellWord';
 import { allDistributions } from '../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { mayExist } from '../nodes/probeScript';
-import { type ProbeOutput, runProbe, singleQuoted } from '../nodes/runProbe';
+import { type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { type ProgramTools, programError } from './programs';
+import { openRootShell, rootError } from './rootShell';
 import { runOnHost } from './ssh';
 
 /** The fields of a connection that say how its cluster is reached. */
@@ -20,7 +21,9 @@ export interface FoundEtcd {
   readonly prefix?: string;
 }
 
-/** The folder below the home folder in which a user without passwordless sudo keeps copies of the certificates. */
+/**
+ * The folder below the home folder in which a user who cannot or will not use sudo keeps copies of the certificates.
+ */
 const copiesFolder = '.etcd-certificates';
 
 const maxFound = 20;
@@ -107,7 +110,8 @@ export function etcdOfApiServer(text: string): FoundEtcd | undefined {
 }
 
 /**
- * Returns the content of files on a host: read as the user, else with `sudo -n`, else from the user's copy.
+ * Returns the content of files on a host: read as the user, else from the user's copy, else as root. Before the copy,
+ * `sudo -n head` is tried, because sudoers can permit just that command.
  * @throws {EtcdscopeError} `connection.tunnelRefused` with reason `notFound` or `onlyRoot` and fact `path`, and as `runOnHost`.
  */
 export async function readOnHost(
@@ -125,11 +129,24 @@ show() {
 }
 ${paths.map(path => `show ${singleQuoted(path)}`).join('\n')}`;
   // The output before the first marker is dropped, because a login script can print anything.
-  const [, ...contents] = (await runOnHost(host, script, tools, signal)).split('\n@etcdscope\n');
+  const split = (output: string) => output.split('\n@etcdscope\n').slice(1);
+  const findDenied = (contents: readonly string[]) =>
+    paths.find((_, index) => contents[index]?.startsWith('@onlyRoot'));
+  let contents = split(await runOnHost(host, script, tools, signal));
+  if (findDenied(contents) !== undefined) {
+    const root = await openRootShell(host, { programs: tools, signal });
+    const asRoot = split(await root.shell.read(script));
+    // Root does not have the copies of the user.
+    contents = contents.map((content, index) => (content.startsWith('@') ? (asRoot[index] ?? content) : content));
+    const denied = findDenied(contents);
+    if (denied !== undefined) {
+      throw rootError(root, 'onlyRoot', denied);
+    }
+  }
   return paths.map((path, index) => {
     const content = contents[index] ?? '@notFound';
     if (content.startsWith('@')) {
-      throw programError({ program: 'ssh', target: host }, /^@onlyRoot/.test(content) ? 'onlyRoot' : 'notFound', path);
+      throw programError({ program: 'ssh', target: host }, 'notFound', path);
     }
     return content;
   });

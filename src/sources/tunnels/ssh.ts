@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import {
@@ -143,47 +142,18 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** The line of a script that sets `$as` to sudo, if the user needs it and has it without a password. */
-export const chooseUser = `as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo -n'; } 2>/dev/null\n`;
-
 /**
  * Runs a POSIX script on a host, and returns its output. The script is sent as input to `sh`, so that the user's login shell does not parse
  * it.
  */
 export function runOnHost(host: string, script: string, tools: ProgramTools, signal: AbortSignal): Promise<string> {
-  return readOutput(scriptCall(host, script, tools), tools, signal);
-}
-
-/** As {@link runOnHost}, for an output of any size. */
-export async function* streamFromHost(
-  host: string,
-  script: string,
-  tools: ProgramTools,
-  signal: AbortSignal,
-): AsyncGenerator<Uint8Array> {
-  const [output, stop] = [new PassThrough({ highWaterMark: 1024 * 1024 }), new AbortController()];
-  const call = { ...scriptCall(host, script, tools), output };
-  const ended = superviseProgram(call, tools, AbortSignal.any([signal, stop.signal])).then(
-    () => output.end(),
-    (error: Error) => output.destroy(error),
-  );
-  try {
-    yield* output;
-  } finally {
-    stop.abort();
-    await ended;
-  }
+  return readOutput({ ...shellCall(host, tools), input: `${script}\nexit 0\n` }, tools, signal);
 }
 
 /** Returns the call of ssh that starts `sh` on a host. */
 export function shellCall(host: string, tools: ProgramTools): Invocation {
   const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
   return { program: 'ssh', target: host, reasons, args };
-}
-
-export function scriptCall(host: string, script: string, tools: ProgramTools): Invocation {
-  const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
-  return { program: 'ssh', target: host, reasons, args, input: `${script}\nexit 0\n` };
 }
 
 /** Returns the hosts that the user's ssh configuration names, without patterns and without those of included files. */

@@ -76,15 +76,19 @@ function hostOf(services: AgentServices): AgentHost {
   };
 }
 
-/** Connects as the user would, except that an agent never causes the question about a Pod. */
+/** Connects as the user would, except that an agent never causes the question about a Pod, or that of sudo. */
 async function openForAgent(
   connections: Services['connections'],
   { id, tls }: ConnectionConfiguration,
 ): Promise<Source> {
-  if (tls?.source === 'pod') {
+  if (tls?.source === 'pod' || tls?.source === 'ssh') {
     await connections.connect(id, { mayAsk: false }).catch(error => {
       throwUnless(error, 'cancelled');
-      throw new ToolError('Agents never create the Pod that reads the certificates. Ask the user to connect first.');
+      throw new ToolError(
+        tls.source === 'pod'
+          ? 'Agents never create the Pod that reads the certificates. Ask the user to connect first.'
+          : 'Connecting requires an answer, and agents never ask. Ask the user to connect first.',
+      );
     });
   }
   return connectedSource(connections, id);
