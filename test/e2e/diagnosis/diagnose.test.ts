@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { freePorts } from '../../support/etcd';
 import { startServiceNodes } from '../../support/etcd/serviceNodes';
 import { orSkip } from '../../support/reach/debianPrograms';
-import { type SshServer, startSshServer } from '../../support/reach/sshServer';
+import { placeSudoLookalike, type SshServer, startSshServer } from '../../support/reach/sshServer';
 import { placeTroubledNode } from '../../support/reach/troubledNode';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
-import { enterText, pick, runCommand } from '../support/quickInput';
+import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { openViewContainer, treeRow } from '../support/tree';
 
 describe('a diagnosis of a cluster that does not answer', () => {
@@ -46,15 +46,22 @@ describe('a diagnosis of a cluster that does not answer', () => {
 
   it('fetches the logs through ssh, and opens the line that shows the cause', async () => {
     const { page, screenshot } = workbench();
+    const readAttempts = await placeSudoLookalike(ssh, 'right');
     await panel().getByRole('button', { name: 'Add Logs or Files…' }).click();
     await pick(page, 'Through ssh…');
     await enterText(page, 'node');
+    await quickInput(page).getByText('Password for sudo on node').waitFor();
+    await screenshot('diagnosis with the question of sudo');
+    await enterText(page, 'wrong');
+    await quickInput(page).getByText('sudo did not accept the password').first().waitFor();
+    await enterText(page, 'right');
     await panel()
       .getByRole('button', { name: /2\.log:57$/ })
       .click();
     await page.locator('.monaco-editor .view-line', { hasText: 'permanently' }).first().waitFor();
     assert.match((await page.locator('.statusbar').textContent()) ?? '', /Ln 5[78]/);
     await screenshot('diagnosis with its line');
+    assert.deepEqual((await readAttempts()).slice(0, 2), ['wrong', 'right']);
   });
 
   it('shows commands that bring a real member back', async () => {

@@ -11,7 +11,7 @@ import { extensionId, settings } from '../../../src/manifest/ids';
 import { findSettingsFile } from '../../../src/vscode/agents/findSettingsFile';
 import { eventually } from '../../support/eventually';
 import { acceptUntilEnd } from '../connections/quickInput';
-import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+import { answering, closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections } from '../testConnections';
 
 describe('agents and the command line', function () {
@@ -65,6 +65,20 @@ describe('agents and the command line', function () {
     await allow({ writable: false });
     assert.match(await invoke('etcd_read', input), /^There is no such connection/);
     await allow(undefined);
+  });
+
+  it('asks nothing for an agent, if the certificates must be read through ssh', async function () {
+    const entries = vscode.workspace.getConfiguration(settings.section).get<object[]>(settings.connections) ?? [];
+    const tls = { source: 'ssh', caFile: '/ca.crt' };
+    await setConnections([...entries, { id: 'node', name: 'node', endpoints: ['https://a:2379'], ssh: 'a', tls }]);
+    try {
+      const read = () => invoke('etcd_read', { connection: 'node', what: 'get', key: '/a' });
+      const { result, dialogs } = await answering(this, [], read);
+      assert.match(result, /agents never ask/);
+      assert.deepEqual(dialogs, []);
+    } finally {
+      await setConnections(entries);
+    }
   });
 
   it('copies a command that runs as it is @packaged', async () => {

@@ -197,3 +197,25 @@ export function startApiServerLookalike(endpoint: string, tls: Awaited<ReturnTyp
   const flags = [`--etcd-servers=${endpoint}`, ...files, '--etcd-prefix=/tenant'];
   return spawn('/bin/sh', ['-c', 'read line', ...flags], { argv0: '/usr/local/bin/kube-apiserver' });
 }
+
+/**
+ * Gives the host a program that asks as sudo does, but grants nothing. The real one requires root: see `test/nodes`.
+ * @returns a function that reads the passwords that it has got.
+ */
+export async function placeSudoLookalike({ home }: SshServer, password: string): Promise<() => Promise<string[]>> {
+  const attempts = join(home, 'attempts');
+  await writeFile(attempts, '');
+  await chmod(attempts, 0o666);
+  const script = `#!/bin/sh
+[ "$1" != -n ] || { echo 'sudo: a password is required' >&2; exit 1; }
+prompt=$4; shift 4
+while printf %s "$prompt" >&2 && IFS= read -r line; do
+  printf '%s\\n' "$line" >>'${attempts}'
+  [ "$line" != '${password}' ] || exec "$@"
+  echo 'Sorry, try again.' >&2
+done
+exit 1
+`;
+  await writeFile(join(home, 'bin/sudo'), script, { mode: 0o755 });
+  return async () => (await readFile(attempts, 'utf8')).split('\n').slice(0, -1);
+}
