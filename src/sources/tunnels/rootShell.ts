@@ -103,9 +103,9 @@ async function useSudo(
   signal: AbortSignal,
 ): Promise<RootShell | undefined> {
   const earlier = refusals.get(host) ?? [];
-  const last = earlier.at(-1);
-  const record = (refusal: SudoRefusal) => {
-    refusals.set(host, [...earlier, refusal]);
+  const last = earlier.at(-1)?.refusal;
+  const record = (refusal: SudoRefusal, password?: string) => {
+    refusals.set(host, [...earlier, { refusal, password }]);
     return { shell, refusal };
   };
   if (last && (last !== 'wrongPassword' || earlier.length >= maxAttempts || !ask)) {
@@ -131,6 +131,9 @@ async function useSudo(
     if (!password) {
       return record('declined');
     }
+    if (earlier.some(failure => failure.password === password)) {
+      return record('wrongPassword');
+    }
     if (/[\r\n\0]/.test(password) || Buffer.byteLength(password) > maxPasswordBytes) {
       return record('badPassword');
     }
@@ -138,7 +141,7 @@ async function useSudo(
   const refusal = await tryPassword(shell, password);
   if (refusal) {
     accepted.delete(host);
-    record(refusal);
+    record(refusal, password);
     return undefined;
   }
   accepted.set(host, password);

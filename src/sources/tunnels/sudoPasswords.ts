@@ -6,6 +6,12 @@ export interface SudoQuestion {
   readonly wasRefused: boolean;
 }
 
+export interface SudoFailure {
+  readonly refusal: SudoRefusal;
+  /** The password that was tried, if any. */
+  readonly password?: string | undefined;
+}
+
 /** The passwords for sudo. They are in memory only. */
 export interface SudoPasswords {
   /**
@@ -15,5 +21,5 @@ export interface SudoPasswords {
   /** The password that each host has accepted. */
   readonly accepted: Map<string, string>;
   /** The failures of each host during one command of the user, so that its later steps neither ask nor try again. */
-  readonly refusals: Map<string, readonly SudoRefusal[]>;
+  readonly refusals: Map<string, readonly SudoFailure[]>;
 }

@@ -69,6 +69,11 @@ describe('the password for sudo', () => {
     assert.deepEqual(questions, [{ host: 'node', wasRefused: true }]);
   });
 
+  it('is not tried again if the user repeats the wrong one', async () => {
+    assert.equal(await run('node', answering(['wrong', 'wrong'])), 'wrongPassword');
+    assert.deepEqual(await readAttempts(), ['wrong']);
+  });
+
   it('is not asked for again after a refusal, and not sent with a line break', async () => {
     const sudo = answering([]);
     assert.deepEqual([await run('node', sudo), await run('node', sudo), questions.length], ['declined', 'declined', 1]);
