@@ -74,3 +74,10 @@ export function forceNewClusterAdvice(): string {
     'Stop the member that has the data, copy its data directory, and start it once with `--force-new-cluster`: it keeps its keys, and is the only member again. Remove the flag afterwards. Never do this if the other member has run.',
   );
 }
+
+/** Returns what to do about members that can be reached only from their own nodes. */
+export function ownNodesAdvice(): string {
+  return l10n.t(
+    'Each member listens only on its own node. Name all nodes: each with its own --ssh, or as the ssh hosts of the connection.',
+  );
+}

@@ -20,6 +20,19 @@ export function isLoopbackUrl(url: string): boolean {
   return isLoopback(host);
 }
 
+/** Returns the loopback URLs that occur more than once. If members advertise them, each member means its own machine. */
+export function findRepeatedLoopback(urls: readonly string[]): ReadonlySet<string> {
+  const seen = new Set<string>();
+  const repeated = new Set<string>();
+  for (const url of urls) {
+    if (seen.has(url) && isLoopbackUrl(url)) {
+      repeated.add(url);
+    }
+    seen.add(url);
+  }
+  return repeated;
+}
+
 /** Returns true if data that is sent to the URL crosses a network without TLS. */
 export function isUnencrypted(url: string): boolean {
   return /^http:/i.test(url) && !isLoopbackUrl(url);

@@ -1,9 +1,10 @@
 import { EtcdscopeError } from '../base/errors';
+import { nameRoute } from '../base/routeName';
 import { socketPathOf } from '../base/socketPath';
 
 /** The client URL of a member. */
 export interface Endpoint {
-  /** Scheme, host and port, as displayed and as used in facts. */
+  /** Scheme, host and port, and `via` if there is one: the name of the route, as displayed and as used in facts. */
   readonly url: string;
   readonly isSecure: boolean;
   /** A host name or an address; IPv6 without brackets. */
@@ -11,6 +12,24 @@ export interface Endpoint {
   readonly port: number;
   /** Of a Unix socket, which is dialed instead of host and port. */
   readonly socketPath?: string;
+  /** The one of `Transport.hosts` from which it is dialed. Without it, any of them will do. */
+  readonly via?: string;
+}
+
+/** Returns an endpoint as one of several hosts dials it. */
+export function endpointVia(endpoint: Endpoint, via: string | undefined): Endpoint {
+  return via === undefined ? endpoint : { ...endpoint, url: nameRoute(endpoint.url, via), via };
+}
+
+/**
+ * Returns each endpoint once for each host, or else as it is.
+ * @throws {EtcdscopeError} `configuration.invalid` with reason `tooMany`.
+ */
+export function endpointsViaEach(endpoints: readonly Endpoint[], hosts: readonly string[] = []): readonly Endpoint[] {
+  if (endpoints.length * hosts.length > maxEndpoints) {
+    throw invalid('tooMany');
+  }
+  return hosts.length === 0 ? endpoints : hosts.flatMap(host => endpoints.map(each => endpointVia(each, host)));
 }
 
 /** etcd's registered client port (etcd-io/etcd, server/embed/config.go, DefaultListenClientURLs). */

@@ -6,13 +6,14 @@ import type { Credentials } from './authentication';
 import { Cluster } from './cluster';
 import { ClusterHistory, type HistoryMark } from './clusterHistory';
 import { memberListMethod, statusMethod } from './clusterMessages';
-import { type Endpoint, parseEndpoints } from './endpoint';
+import { type Endpoint, endpointsViaEach, parseEndpoints } from './endpoint';
 import { EtcdStore, type Timeouts } from './etcdStore';
 import { rangeMethod } from './keyValueMessages';
 import { KineStore } from './kineStore';
 import { type ChannelOptions, MemberChannel } from './memberChannel';
 import { MemberAccess } from './members/memberAccess';
 import { versionOverHttp } from './members/versionOverHttp';
+import { requireOneCluster } from './requireOneCluster';
 import { readSystemAuthorities } from './systemAuthorities';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
 import type { Transport } from './transport';
@@ -57,7 +58,7 @@ const defaultMostReceivedBytes = 64 * 1024 * 1024;
  */
 export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const hasTls = options.tls !== undefined && Object.values(options.tls).some(Boolean);
-  const endpoints = parseEndpoints(options.endpoints, hasTls);
+  const endpoints = endpointsViaEach(parseEndpoints(options.endpoints, hasTls), options.transport?.hosts);
   // Each can have its own scheme.
   const metricsEndpoints = (options.metricsEndpoints ?? [])
     .slice(0, maxMetricsEndpoints)
@@ -86,6 +87,9 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
       ({ version }) => onVersion?.(version),
       error => throwUnless(error, 'auth.permissionDenied'),
     );
+    if (options.transport?.hosts) {
+      await requireOneCluster(cluster, channels, { timeoutMilliseconds: timeouts.connect, signal });
+    }
     const access = new MemberAccess(cluster, endpoints, channelOptions, credentials !== undefined, metricsEndpoints);
     const { etcdPrefixes = new Set<string>() } = options;
     for (const prefix of registryPrefixes) {

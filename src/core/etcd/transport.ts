@@ -21,8 +21,10 @@ export interface Route {
 
 /** A tunnel. If a connection has one, neither its endpoints nor advertised addresses are dialed directly. */
 export interface Transport {
-  /** True if each route ends on the machine of its member, as a port forward does. Otherwise, all routes end on one host. */
+  /** True if each route ends on the machine of its member, as a port forward does. Otherwise, they end on a host. */
   readonly isPerMember?: boolean;
+  /** Set if there are several hosts. Each endpoint of the connection is then dialed from each of them. */
+  readonly hosts?: readonly string[];
   /**
    * Returns a local address that leads to an endpoint. The call has its own deadline.
    * @throws {EtcdscopeError} `connection.…`

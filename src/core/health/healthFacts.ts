@@ -147,6 +147,8 @@ export interface QuorumFacts {
    * healthy.
    */
   readonly notAsked: number;
+  /** Set if some of those listen only on their own nodes. */
+  readonly needsHosts?: true;
   /**
    * How many more voting members can fail before the quorum is lost, as far as visible from here; negative if fewer members
    * answered than a quorum requires.
@@ -343,6 +345,8 @@ export type NotAskedReason =
   | 'tooManyAddresses'
   /** The address does not lead to this member, or not always, as behind a load balancer. */
   | 'sharedEndpoint'
+  /** Other members advertise the same loopback address, and no host of the connection is the node of this one. */
+  | 'ownNodeOnly'
   /** The connection leads through a load balancer, and the addresses of the member do not answer from here. */
   | 'behindBalancer'
   /** A gRPC proxy hides the member list. */

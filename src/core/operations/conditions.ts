@@ -1,7 +1,7 @@
 import { EtcdscopeError } from '../base/errors';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
-import { hasProvenQuorum, hasSharedEndpoint, highestOf, wasNotAsked } from '../health/members/quorum';
+import { classifyAbsence, hasProvenQuorum, hasSharedEndpoint, highestOf, wasNotAsked } from '../health/members/quorum';
 import { maxQuotaUse, membersAfter, type Plan, type PlanStep, votesOf } from './plan';
 
 /** Why the cluster is not as the plan expects. `member` is the one concerned. */
@@ -12,6 +12,8 @@ export interface Surprise {
     | 'memberUnreachable'
     /** Its addresses are not safe to contact. */
     | 'memberNotAsked'
+    /** It listens only on its own node, to which the connection does not lead. */
+    | 'memberOnOwnNode'
     /** The user may not read the status of the member. */
     | 'notPermitted'
     | 'memberBehind'
@@ -90,7 +92,7 @@ function incompleteMember(id: bigint | undefined, { members }: ClusterFacts): Su
   }
   if (!member.status.value) {
     // etcd also promotes a learner that has died since it caught up.
-    return { reason: wasNotAsked(member) ? 'memberNotAsked' : 'memberUnreachable', member: member.id };
+    return { reason: classifyAbsence(member), member: member.id };
   }
   return isBehind(member, members) ? { reason: 'memberBehind', member: member.id } : undefined;
 }
@@ -139,7 +141,7 @@ export function surpriseOf(plan: Plan, facts: ClusterFacts): Surprise | undefine
     return { reason: 'noQuorum', ...(silent?.endpoint === undefined && silent && { member: silent.id }) };
   }
   if (silent) {
-    return { reason: wasNotAsked(silent) ? 'memberNotAsked' : 'memberUnreachable', member: silent.id };
+    return { reason: classifyAbsence(silent), member: silent.id };
   }
   const corrupt = members.flatMap(({ alarms }) => alarms).find(({ type }) => type === 'CORRUPT');
   if (corrupt) {

@@ -2,7 +2,7 @@ import { hashKv } from '../health/checks/alarms';
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
 import type { HealthCheck } from '../health/healthReport';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
-import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
+import { classifyAbsence, hasSharedEndpoint } from '../health/members/quorum';
 import { spaceConcern } from '../health/spaceConcern';
 import { defaultThresholds } from '../health/thresholds';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
@@ -51,6 +51,8 @@ export interface PlanObstacle {
     | 'memberUnreachable'
     /** None of its addresses is an endpoint of the connection, so it can be healthy. */
     | 'memberNotAsked'
+    /** It listens only on its own node, to which the connection does not lead. */
+    | 'memberOnOwnNode'
     /** The user may not read the status of the member. */
     | 'notPermitted'
     /** The member was added but never started. */
@@ -327,7 +329,7 @@ function silenceOf(member: MemberFacts): PlanObstacle['reason'] {
   if (member.status.problem?.code.startsWith('auth.')) {
     return 'notPermitted';
   }
-  return wasNotAsked(member) ? 'memberNotAsked' : 'memberUnreachable';
+  return classifyAbsence(member);
 }
 
 /**

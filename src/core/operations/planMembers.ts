@@ -1,4 +1,5 @@
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
+import { needsOwnHost } from '../health/members/ownNodes';
 import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
 import type { NodeStep } from '../nodes/nodeStep';
 import { isSilent } from './conditions';
@@ -17,6 +18,7 @@ export interface MemberObstacle {
     | 'corrupt'
     /** It cannot be reached from here, but may be healthy. */
     | 'memberNotAsked'
+    | 'memberOnOwnNode'
     /** The connection leads to the cluster only through the member that is to be removed. */
     | 'onlyEndpoint'
     /** The member was removed in the meantime. */
@@ -77,7 +79,7 @@ export function planMemberChange(
     changesEndpoints:
       start === undefined
         ? change.kind === 'remove' &&
-          facts.members.some(member => member.id === change.member && isInConnection(member, facts))
+          facts.members.some(member => member.id === change.member && isInConnection(member))
         : !facts.configuredEndpoints.includes(start.node.endpoint),
     forecasts: obstacles.length > 0 ? forecasts.slice(0, 1) : forecasts,
     steps: obstacles.length > 0 ? [] : steps,
@@ -227,7 +229,10 @@ function obstaclesOf(
     return [];
   }
   const unseen = members.find(member => !member.isLearner && isSilent(member) && !isDead(member, members));
-  return [unseen ? { reason: 'memberNotAsked', member: unseen.id } : { reason: 'quorumLost' }];
+  if (!unseen) {
+    return [{ reason: 'quorumLost' }];
+  }
+  return [{ reason: needsOwnHost(unseen) ? 'memberOnOwnNode' : 'memberNotAsked', member: unseen.id }];
 }
 
 /** Returns true if a member is down: not if it is only unreachable from here, while the others are connected to it. */
@@ -240,8 +245,8 @@ function isDead(member: MemberFacts, all: readonly MemberFacts[]): boolean {
 }
 
 /** Also for a member that does not answer. */
-function isInConnection(member: MemberFacts, { configuredEndpoints }: ClusterFacts): boolean {
-  return isConfigured(member) || member.clientUrls.some(url => configuredEndpoints.includes(url));
+function isInConnection(member: MemberFacts): boolean {
+  return member.endpoints.some(endpoint => endpoint.isConfigured);
 }
 
 function isConfigured({ id, endpoints }: MemberFacts): boolean {

@@ -55,6 +55,7 @@ export async function runStep(
     case 'defragment':
       return defragment(step, progress, options);
     case 'moveLeader':
+      await checkEndpoint(leader, step.member, progress);
       await maintenance.moveLeader(leader, step.to, soon);
       break;
     case 'disarmAlarm': {
@@ -221,7 +222,10 @@ async function defragment(
   return { snapshotWait };
 }
 
-/** A load balancer can send each call to a different member, and two of them must not be busy at once. */
+/**
+ * Only its answer proves that a route leads to a member. A load balancer can send each call to a different one, and two of them must not be
+ * busy at once.
+ */
 async function checkEndpoint(endpoint: string, member: bigint, progress: PlanInProgress): Promise<void> {
   for (let count = 0; count < identifications; count++) {
     const { header } = await progress.store.memberAccess.status(endpoint, soon);

@@ -4,11 +4,11 @@ import { fetchMetrics } from '../health/metrics/fetchMetrics';
 import { prometheusSamples } from '../health/metrics/prometheusText';
 
 /** The snapshots that this process is receiving. */
-const own = new Set<{ readonly endpoint: string }>();
+const own = new Set<{ readonly memberId: bigint }>();
 
 /** Notes that a snapshot is being received from a member. Returns a function to call at its end. */
-export function beginSnapshot(endpoint: string): () => void {
-  const snapshot = { endpoint };
+export function beginSnapshot(memberId: bigint): () => void {
+  const snapshot = { memberId };
   own.add(snapshot);
   return () => own.delete(snapshot);
 }
@@ -25,7 +25,7 @@ export async function isSendingSnapshot(
   { id, endpoint }: { readonly id: bigint; readonly endpoint: string },
   timeoutMilliseconds: number,
 ): Promise<boolean> {
-  if ([...own].some(snapshot => snapshot.endpoint === endpoint)) {
+  if ([...own].some(snapshot => snapshot.memberId === id)) {
     return true;
   }
   const { value } = (await fetchMetrics({ access, id, endpoint, deadline: new Deadline(timeoutMilliseconds) })).answer;

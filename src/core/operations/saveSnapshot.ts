@@ -21,6 +21,8 @@ export interface SaveSnapshotOptions {
   readonly onProgress?: (progress: SaveProgress) => void;
   /** The endpoint of the member to save from, as in `MemberFacts`. Defaults to the first of `snapshotSources`. */
   readonly member?: string;
+  /** The member that must answer there, unless a proxy or a load balancer is in between. */
+  readonly memberId?: bigint;
   /**
    * Called with the path of the verified, uncompressed database before the file gets its name. The database can be
    * deleted afterwards.
@@ -77,7 +79,7 @@ const answerMilliseconds = 10_000;
  * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `exists`, `wrongDigest`, `tooLong` if the
  * member sends more than it announced, `corruptedDatabase` if the database of the member itself is corrupted, `noSpace`
  * (with `needed` and `free` bytes, if known), or an errno code; `snapshot.tooLarge` if it is too large to be checked; any
- * error of a call to the member; `cancelled`.
+ * error of a call to the member; `operation.badInput` if a different member than `memberId` answers; `cancelled`.
  */
 export async function saveSnapshot(
   store: EtcdReader,
@@ -119,7 +121,11 @@ class Saving {
       await this.checkName();
       const before = await this.access.status(this.endpoint, this.answering());
       const intermediary = await this.access.intermediaryAt(this.endpoint, this.answering(), before.header.memberId);
-      const { digest, status, ...received } = await this.receive();
+      const { memberId = before.header.memberId } = this.options;
+      if (!intermediary && memberId !== before.header.memberId) {
+        throw new EtcdscopeError('operation.badInput', { reason: 'otherMember', member: memberId.toString(16) });
+      }
+      const { digest, status, ...received } = await this.receive(memberId);
       // A different member can be ahead of the file, and a namespace has fewer keys.
       const disagreement = intermediary ? undefined : await this.disagreement(before, status);
       await this.options.inspect?.(this.temporary);
@@ -147,9 +153,9 @@ class Saving {
     await checkReplaceable(this.path);
   }
 
-  private async receive(): Promise<Pick<SavedSnapshot, 'digest' | 'checksum' | 'size' | 'status'>> {
+  private async receive(memberId: bigint): Promise<Pick<SavedSnapshot, 'digest' | 'checksum' | 'size' | 'status'>> {
     const file = await createPrivateFile(this.temporary);
-    const end = beginSnapshot(this.endpoint);
+    const end = beginSnapshot(memberId);
     try {
       const hashes = await this.write(file).finally(end);
       // The disk limits one, the processor the other.

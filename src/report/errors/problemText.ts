@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { NotAskedReason, Problem } from '../../core/health/healthFacts';
+import { ownNodesAdvice } from '../quorumText';
 import { writeSentence } from './errorSentences';
 import { errorSubject } from './errorSubject';
 import { errorTexts } from './errorTexts';
@@ -107,6 +108,7 @@ function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
         'The address leads to other members, as behind a proxy or a load balancer. Add the endpoint of each member to this connection.',
       ),
     },
+    ownNodeOnly: { summary: l10n.t('listens only on its own node'), sentence: ownNodesAdvice() },
     behindBalancer: {
       summary: l10n.t('not reachable from here'),
       sentence: l10n.t(

@@ -7,6 +7,7 @@ import type { EtcdReader } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
+import { needsOwnHost } from '../../../core/health/members/ownNodes';
 import { conditionOf, hasSharedEndpoint } from '../../../core/health/members/quorum';
 import { type SaveProgress, saveSnapshot } from '../../../core/operations/saveSnapshot';
 import { type SnapshotSource, snapshotSources, sourceName } from '../../../core/operations/snapshotSources';
@@ -50,7 +51,8 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
     }
     const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts.members, named));
     if (!member) {
-      throw new EtcdscopeError('operation.badInput', { reason: 'silentMember', member: nameText(named ?? '') });
+      const reason = needsOwnHost(memberNamed(facts.members, named ?? '')) ? 'memberOnOwnNode' : 'silentMember';
+      throw new EtcdscopeError('operation.badInput', { reason, member: nameText(named ?? '') });
     }
     const onProgress = ({ share }: { readonly share: number }) => progress?.(share);
     return saveAndAudit(source, file, { facts, member, signal, onProgress, keepsExisting: !overwrite });
@@ -102,6 +104,7 @@ export async function saveAndAudit(
   let audit: AuditReport | undefined;
   const saved = await saveSnapshot(store, path, {
     member: member.endpoint,
+    memberId: member.id,
     keepsExisting,
     signal,
     onProgress: progress => onProgress(progressOf(progress, path.endsWith('.gz'))),

@@ -10,7 +10,7 @@ import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '..
 import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { quantityText } from '../../../report/quantityText';
-import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
+import { onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
 import { memberKey, memberName, readProblemOf } from './memberFacts';
 import { reachOf, roleOf, roleText } from './memberView';
@@ -195,8 +195,11 @@ export function quorumLevel(quorum: QuorumFacts, { thresholds }: Pick<ViewContex
   return levelOfStatus(status === 'ok' && quorum.notAsked > 0 ? 'unknown' : status);
 }
 
-function quorumDetail({ voters, quorum, reachable, notAsked, tolerance, isProven }: QuorumFacts): string {
+function quorumDetail({ voters, quorum, reachable, notAsked, needsHosts, tolerance, isProven }: QuorumFacts): string {
   if (notAsked > 0 && reachable + notAsked >= quorum) {
+    if (needsHosts) {
+      return ownNodesAdvice();
+    }
     return isProven
       ? l10n.t(
           'How many more members can fail is unknown. Add the endpoints of the members that were not asked to this connection.',

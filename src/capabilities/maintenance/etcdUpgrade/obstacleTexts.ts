@@ -63,7 +63,7 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
           l10n.t('The state of {count} members is unknown', { count }),
         ),
         text: l10n.t(
-          'None of its addresses is an endpoint of this connection, or the user may not read its status. Add the endpoints of all members, and use a user with the role root. Then check again.',
+          'This connection does not lead to it, or the user may not read its status. Add the endpoints of all members, or their ssh hosts if they listen only on their own nodes, and use a user with the role root. Then check again.',
         ),
         items: namesOf(obstacle.members),
         action: checkHealth,

@@ -8,6 +8,7 @@ import { sharedEndpointText } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { shareText } from '../../../report/quantityText';
+import { ownNodesAdvice } from '../../../report/quorumText';
 import {
   prose,
   type ReportAction,
@@ -250,6 +251,10 @@ function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan) {
       detail: l10n.t(
         'It does not answer, and while one member is busy with its database, all others must be healthy. If it is running, check that this machine can reach its endpoint.',
       ),
+    },
+    memberOnOwnNode: {
+      sentence: l10n.t('No space can be freed: this connection does not lead to {name}', { name }),
+      detail: ownNodesAdvice(),
     },
     memberNotAsked: {
       sentence: l10n.t('Add the endpoint of {name} to this connection first', { name }),

@@ -150,6 +150,7 @@ const unknownVotes: readonly (MemberObstacle['reason'] | undefined)[] = [
   'noQuorum',
   'notPermitted',
   'memberNotAsked',
+  'memberOnOwnNode',
 ];
 
 function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly ReportSection[] {

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { MemberChange, MemberObstacle, MemberPlan } from '../../../core/operations';
 import { sharedEndpointText } from '../../../report/intermediaryText';
 import { firstNames, nameText } from '../../../report/messageText';
+import { ownNodesAdvice } from '../../../report/quorumText';
 import { memberName } from './stepTexts';
 
 /** Returns what the change is called in titles and on buttons. */
@@ -56,6 +57,10 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
       detail: l10n.t(
         'Too few other members answer to change the cluster without it. Add its endpoint to the connection.',
       ),
+    },
+    memberOnOwnNode: {
+      sentence: l10n.t('{name} cannot be reached from here, but may be healthy', { name }),
+      detail: ownNodesAdvice(),
     },
     onlyEndpoint: {
       sentence: l10n.t('The connection reaches the cluster only through {name}', { name }),

@@ -1,5 +1,7 @@
 /** Finds out whether an endpoint is the address of one member, or of a program that forwards to several. Only reads. */
+
 import { isEtcdscopeError, throwUnless } from '../../base/errors';
+import { parseRoute } from '../../base/routeName';
 import type { MemberCallOptions } from '../abort';
 import type { Members } from '../clusterMessages';
 
@@ -73,7 +75,7 @@ export class Intermediaries {
       const hasNamespace = await this.hasNamespace(url, options());
       return { memberId, intermediary: { url, kind: 'grpcProxy', ...(hasNamespace && { hasNamespace }) } };
     }
-    const owners = list.members.filter(({ clientUrls }) => clientUrls.includes(url));
+    const owners = list.members.filter(({ clientUrls }) => clientUrls.includes(parseRoute(url).url));
     if (list.members.length < 2 || (owners.length === 1 && owners[0]?.id === memberId)) {
       return { memberId };
     }

@@ -2,12 +2,13 @@ import { emptyBytes } from '../../base/bytes';
 import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError, throwUnless } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
+import { parseRoute } from '../../base/routeName';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../abort';
 import type { ReachOptions } from '../apiServer';
 import type { CallSettings, Cluster } from '../cluster';
 import { type MemberStatus, type Members, memberListMethod, statusMethod } from '../clusterMessages';
-import type { Endpoint } from '../endpoint';
+import { type Endpoint, endpointVia } from '../endpoint';
 import type { ResponseHeader } from '../header';
 import { rangeMethod, rangeOf, rangeResult, readTransactionMethod } from '../keyValueMessages';
 import { type ChannelOptions, MemberChannel } from '../memberChannel';
@@ -100,9 +101,14 @@ export class MemberAccess {
     });
   }
 
-  /** The endpoints of the connection. */
+  /** The endpoints of the connection. With several hosts, each names its host: see `nameRoute`. */
   get endpoints(): readonly string[] {
     return this.own.map(({ url }) => url);
+  }
+
+  /** Returns those of the {@link endpoints} that have this URL: one for each host. */
+  routesTo(url: string): readonly string[] {
+    return this.endpoints.filter(route => parseRoute(route).url === url);
   }
 
   get hasClientCertificate(): boolean {
@@ -134,7 +140,10 @@ export class MemberAccess {
       const list = await this.cluster.call(memberListMethod, undefined, { timeoutMilliseconds }).catch(() => undefined);
       const others = list?.members.filter(({ id }) => id !== list.header.memberId) ?? [];
       const advertised = others.map(({ clientUrls: [url = ''] }) => this.advertised(url));
-      const endpoints = [...this.own, ...advertised.filter(address => typeof address !== 'string')];
+      const further = advertised
+        .filter(address => typeof address !== 'string')
+        .filter(({ url }) => this.routesTo(url).length === 0);
+      const endpoints = [...this.own, ...further];
       await Promise.allSettled(endpoints.map(endpoint => transport.routeTo(endpoint)));
     };
     const done = new AbortController();
@@ -222,10 +231,10 @@ export class MemberAccess {
   /** Returns where the member at an endpoint can serve its metrics, other than on its client port. */
   metricsAddresses(endpoint: string): readonly string[] {
     const { metricsEndpoints, own, channelOptions } = this;
-    const addresses =
-      metricsEndpoints.length > 0
-        ? metricsEndpoints
-        : usualMetricsAddresses(this.endpointOf(endpoint), own, channelOptions.transport);
+    const member = this.endpointOf(endpoint);
+    const candidates =
+      metricsEndpoints.length > 0 ? metricsEndpoints : usualMetricsAddresses(member, own, channelOptions.transport);
+    const addresses = candidates.map(address => endpointVia(address, member.via));
     const isGuessed = metricsEndpoints.length === 0 && own.some(({ isSecure }) => isSecure);
     for (const address of addresses) {
       if (isGuessed && !address.isSecure && !this.forMetrics.has(address.url)) {
@@ -386,7 +395,7 @@ export class MemberAccess {
 
   private advertised(url: string): Endpoint | UnusableAddress {
     const address = advertisedAddress(url, this.own);
-    if (typeof address === 'string' || this.cluster.channelTo(address.url) || this.accepted.has(address.url)) {
+    if (typeof address === 'string' || this.routesTo(address.url).length > 0 || this.accepted.has(address.url)) {
       return address;
     }
     if (this.hasCredentials && !this.isVerified(address)) {

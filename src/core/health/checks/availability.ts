@@ -187,13 +187,22 @@ export const quorum: Check<'quorum'> = facts => {
   if (!facts.quorum) {
     return { id: 'quorum', theme: 'availability', status: 'unknown', ...whyNoList(facts) };
   }
-  const { voters, quorum: needed, reachable, notAsked, tolerance, isProven } = facts.quorum;
+  const { voters, quorum: needed, reachable, notAsked, needsHosts, tolerance, isProven } = facts.quorum;
   const unstarted = facts.members.filter(({ isStarted, isLearner }) => !isStarted && !isLearner).length;
   return {
     id: 'quorum',
     theme: 'availability',
     status: quorumStatus(facts.quorum),
-    measured: { voters, quorum: needed, reachable, notAsked, ...(unstarted > 0 && { unstarted }), tolerance, isProven },
+    measured: {
+      voters,
+      quorum: needed,
+      reachable,
+      notAsked,
+      ...(needsHosts && { needsHosts }),
+      ...(unstarted > 0 && { unstarted }),
+      tolerance,
+      isProven,
+    },
   };
 };
 

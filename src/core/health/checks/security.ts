@@ -1,5 +1,7 @@
 /** Checks of authentication, encryption in transit, and certificate expiry. */
+
 import { isLoopbackUrl, isUnencrypted } from '../../base/loopback';
+import { parseRoute } from '../../base/routeName';
 import { type ClockOffset, known, type MemberFacts, notAsked } from '../healthFacts';
 import { type Check, findingOf, grade, reported, worstOfMembers } from './checkTools';
 
@@ -100,14 +102,15 @@ function isOpen({ endpoint, acceptsNoCertificate }: MemberFacts): boolean | unde
 }
 
 function isLocal({ endpoint }: MemberFacts): boolean {
-  return endpoint !== undefined && isLoopbackUrl(endpoint);
+  return endpoint !== undefined && isLoopbackUrl(parseRoute(endpoint).url);
 }
 
 /** Without TLS, keys, values and tokens cross the network unencrypted. */
 export const plainHttp: Check<'plainHttp'> = ({ members, configuredEndpoints, hasCredentials }) => {
-  const used = [...configuredEndpoints, ...members.flatMap(({ clientUrls, peerUrls }) => [...clientUrls, ...peerUrls])];
+  const configured = configuredEndpoints.map(route => parseRoute(route).url);
+  const used = [...configured, ...members.flatMap(({ clientUrls, peerUrls }) => [...clientUrls, ...peerUrls])];
   const endpoints = [...new Set(used.filter(isUnencrypted))].sort().slice(0, maxEndpoints);
-  const isExposed = configuredEndpoints.some(isUnencrypted);
+  const isExposed = configured.some(isUnencrypted);
   const severity = hasCredentials && isExposed ? 'critical' : 'warning';
   return {
     id: 'plainHttp',

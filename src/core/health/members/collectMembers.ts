@@ -1,5 +1,7 @@
 import { getOrCreate } from '../../base/collections';
 import { throwIfAborted } from '../../base/errors';
+import { findRepeatedLoopback } from '../../base/loopback';
+import { parseRoute } from '../../base/routeName';
 import type { ClusterMember, EtcdReader, MemberStatus, UnusableAddress } from '../../etcd';
 import { findRevisionGap, type MemberStanding } from '../clusterFacts';
 import {
@@ -16,6 +18,7 @@ import { behindBalancer } from './behindBalancer';
 import { Deadline, firstThat, sleep } from './deadline';
 import { measureMember, unmeasured } from './measureMember';
 import { type EndpointAnswer, EndpointAnswers, firstMemberList, headStart, unlisted, whyUnreached } from './memberList';
+import { withSilentHosts } from './ownNodes';
 import { leaderOf, quorumOf } from './quorum';
 import { statusAlarms } from './statusAlarms';
 
@@ -109,6 +112,8 @@ class Survey {
   private readonly configured: readonly string[];
   private readonly standings: MemberStanding[] = [];
   private memberCount = 0;
+  /** The loopback URLs that several members advertise. */
+  private repeatedUrls: ReadonlySet<string> = new Set();
   private first: FirstAnswers = { voters: 0, reachable: 0, size: 0 };
 
   constructor(
@@ -149,8 +154,18 @@ class Survey {
       return [];
     }
     const urls = (memberLists.get(this.store) ?? []).flatMap(({ clientUrls }) => this.resolved(clientUrls));
-    const addresses = urls.flatMap(address => ('endpoint' in address ? [address.endpoint] : []));
-    return [...new Set(addresses)].filter(url => !this.configured.includes(url));
+    return [...new Set(this.routesTo(urls))].filter(url => !this.configured.includes(url));
+  }
+
+  /** Returns the routes of the connection that have these addresses, and the other usable addresses as they are. */
+  private routesTo(addresses: readonly ResolvedAddress[]): readonly string[] {
+    return addresses.flatMap(address => {
+      if (!('endpoint' in address)) {
+        return [];
+      }
+      const routes = this.store.memberAccess.routesTo(address.endpoint);
+      return routes.length > 0 ? routes : [address.endpoint];
+    });
   }
 
   private resolved(clientUrls: readonly string[]): readonly ResolvedAddress[] {
@@ -168,6 +183,7 @@ class Survey {
   ): Promise<readonly MemberFacts[]> {
     if (memberList.value) {
       this.memberCount = memberList.value.length;
+      this.repeatedUrls = findRepeatedLoopback(memberList.value.flatMap(({ clientUrls }) => [...new Set(clientUrls)]));
       this.first = { ...this.first, voters: memberList.value.filter(({ isLearner }) => !isLearner).length };
       return Promise.all(memberList.value.map(member => this.listed(member, ownAnswers)));
     }
@@ -178,7 +194,7 @@ class Survey {
 
   private async listed(member: ClusterMember, ownAnswers: Promise<readonly EndpointAnswer[]>): Promise<MemberFacts> {
     const advertised = this.resolved(member.clientUrls);
-    const urls = advertised.flatMap(address => ('endpoint' in address ? [address.endpoint] : []));
+    const urls = this.routesTo(advertised);
     // A member that was added but never started does not listen on any address.
     const answer = hasStarted(member) ? await this.find(member, urls, ownAnswers) : undefined;
     if (answer && !member.isLearner) {
@@ -216,9 +232,10 @@ class Survey {
     advertised: readonly string[],
     ownAnswers: Promise<readonly EndpointAnswer[]>,
   ): Promise<EndpointAnswer | undefined> {
-    // An endpoint that refuses to identify its member is assigned to the member that advertises its address.
+    // An endpoint that refuses to identify its member is assigned to the member that advertises its address, unless others do too.
+    const isOnlyOwner = (url: string) => advertised.includes(url) && !this.repeatedUrls.has(parseRoute(url).url);
     const isIt = ({ memberId, isRefusal, url, intermediary }: EndpointAnswer) =>
-      !intermediary && (memberId.value === member.id || (isRefusal && advertised.includes(url)));
+      !intermediary && (memberId.value === member.id || (isRefusal && isOnlyOwner(url)));
     const own = this.firstAnswer(this.configured, isIt);
     await Promise.race([own, ownAnswers, sleep(this.deadline.atMost(headStart))]);
     const known = this.configured.map(url => this.answers.at(url)).find(answer => answer && isIt(answer));
@@ -317,15 +334,9 @@ class Survey {
       }
     }
     for (const [index, address] of advertised.entries()) {
-      const url =
-        'endpoint' in address ? address.endpoint : (member.clientUrls[index] ?? '').slice(0, maxUrlCharacters);
-      const answeredBy = 'endpoint' in address ? this.memberAt(url) : whyNotAsked(address.reason, answer);
-      byUrl.set(url, {
-        url,
-        isConfigured: this.configured.includes(url),
-        isAdvertised: true,
-        ...(answeredBy && { answeredBy }),
-      });
+      for (const endpoint of this.describeAdvertised(member, member.clientUrls[index] ?? '', address, answer)) {
+        byUrl.set(endpoint.url, endpoint);
+      }
     }
     const endpoints = [...byUrl.values()];
     // First the address at which the member answered, then the configured ones, then the others.
@@ -338,12 +349,52 @@ class Survey {
     return endpoints.sort((a, b) => rank(a) - rank(b));
   }
 
-  private summary(memberList: Fact<readonly ClusterMember[]>, described: readonly MemberFacts[]): ClusterFacts {
-    const members = behindBalancer(described.map(member => this.withLateEndpoints(member)));
-    const intermediaries = this.configured.flatMap(url => this.answers.at(url)?.intermediary ?? []);
+  /** Returns what is known about the routes to one of the client URLs of a member. */
+  private describeAdvertised(
+    member: ClusterMember,
+    clientUrl: string,
+    address: ResolvedAddress,
+    answer: EndpointAnswer | undefined,
+  ): readonly EndpointFacts[] {
+    const describe = (url: string, isConfigured: boolean, answeredBy: Fact<bigint> | undefined): EndpointFacts => ({
+      url,
+      isConfigured,
+      isAdvertised: true,
+      ...(answeredBy && { answeredBy }),
+    });
+    if (!('endpoint' in address)) {
+      const url = clientUrl.slice(0, maxUrlCharacters);
+      return [describe(url, this.configured.includes(url), whyNotAsked(address.reason, answer))];
+    }
+    const routes = this.routesTo([address]);
+    const own = routes.filter(url => this.memberAt(url)?.value === member.id);
+    const isOnOwnNode = this.repeatedUrls.has(clientUrl) && !routes.some(url => this.answers.at(url)?.intermediary);
+    if (own.length === 0 && isOnOwnNode) {
+      // What answers there, or fails to, says nothing about this member.
+      return [describe(address.endpoint, false, notAsked('ownNodeOnly'))];
+    }
+    return (own.length > 0 ? own : routes).map(url => describe(url, this.configured.includes(url), this.memberAt(url)));
+  }
+
+  /** Returns the endpoints of the connection that lead neither to one of these members, nor to an intermediary. */
+  private findUnmatched(members: readonly MemberFacts[]): readonly EndpointFacts[] {
     const matched = new Set(
-      [...members.flatMap(({ endpoints }) => endpoints), ...intermediaries].map(({ url }) => url),
+      members.flatMap(({ endpoints }) => endpoints.filter(({ isConfigured }) => isConfigured)).map(({ url }) => url),
     );
+    return this.configured
+      .filter(url => !matched.has(url) && !this.answers.at(url)?.intermediary)
+      .map(url => ({
+        url,
+        isConfigured: true,
+        isAdvertised: false,
+        answeredBy: this.answers.at(url)?.memberId ?? { problem: { code: 'call.timeout', facts: { endpoint: url } } },
+      }));
+  }
+
+  private summary(memberList: Fact<readonly ClusterMember[]>, described: readonly MemberFacts[]): ClusterFacts {
+    const found = behindBalancer(described.map(member => this.withLateEndpoints(member)));
+    const members = withSilentHosts(found, this.findUnmatched(found));
+    const intermediaries = this.configured.flatMap(url => this.answers.at(url)?.intermediary ?? []);
     const leader = leaderOf(members);
     const { clientCertificate } = this.store.memberAccess;
     const lastMemberList = memberList.value ? undefined : memberLists.get(this.store);
@@ -356,14 +407,7 @@ class Survey {
       memberList,
       ...(lastMemberList && { lastMemberList }),
       members,
-      unmatchedEndpoints: this.configured
-        .filter(url => !matched.has(url))
-        .map(url => ({
-          url,
-          isConfigured: true,
-          isAdvertised: false,
-          answeredBy: this.answers.at(url)?.memberId ?? { problem: { code: 'call.timeout', facts: { endpoint: url } } },
-        })),
+      unmatchedEndpoints: this.findUnmatched(members),
       ...(intermediaries.length > 0 && { intermediaries }),
       ...(memberList.value && { quorum: quorumOf(members) }),
       ...(leader !== undefined && { leader }),

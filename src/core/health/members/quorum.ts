@@ -1,6 +1,7 @@
 import { EtcdscopeError, isOutage } from '../../base/errors';
 import type { MemberStatus } from '../../etcd';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
+import { needsOwnHost } from './ownNodes';
 
 /** Counts the votes and how many more members can fail. Learners have no vote; a member that never started counts as a voter. */
 export function quorumOf(members: readonly MemberFacts[]): QuorumFacts {
@@ -13,6 +14,7 @@ export function quorumOf(members: readonly MemberFacts[]): QuorumFacts {
     quorum,
     reachable,
     notAsked: voters.filter(wasNotAsked).length,
+    ...(voters.some(needsOwnHost) && { needsHosts: true }),
     tolerance: reachable - quorum,
     isProven: hasProvenQuorum(members),
   };
@@ -29,6 +31,14 @@ export function hasProvenQuorum(members: readonly MemberFacts[]): boolean {
  */
 export function wasNotAsked({ isStarted, endpoint, status }: MemberFacts): boolean {
   return isStarted && endpoint === undefined && status.problem?.code === 'notAsked';
+}
+
+/** Returns why a member that does not answer is an obstacle. */
+export function classifyAbsence(member: MemberFacts): 'memberOnOwnNode' | 'memberNotAsked' | 'memberUnreachable' {
+  if (needsOwnHost(member)) {
+    return 'memberOnOwnNode';
+  }
+  return wasNotAsked(member) ? 'memberNotAsked' : 'memberUnreachable';
 }
 
 /** Returns true for a member that does not answer, unless it {@link wasNotAsked}. */

@@ -62,6 +62,7 @@ export async function readMemberRecords(
     try {
       await saveSnapshot(store, path, {
         member: endpoint,
+        memberId: id,
         signal,
         onProgress: ({ done, total }) => onProgress?.((index + done / Math.max(total, 1)) / sources.length, source),
         inspect: async database => {

@@ -3,6 +3,7 @@ import type { Surprise } from '../../../core/operations';
 import { sharedEndpointText } from '../../intermediaryText';
 import { nameText } from '../../messageText';
 import { nameCommand } from '../../nameCommand';
+import { ownNodesAdvice } from '../../quorumText';
 import { type ErrorTexts, ending, sentences } from './errorText';
 
 /** Returns why a guided operation waits or has stopped, and what to do. */
@@ -16,6 +17,7 @@ export function surpriseText(reason: string, member: string | undefined): string
       '{name} cannot be checked: its address is not safe to contact, or unknown. Add its endpoint to the connection, then check again to continue.',
       { name },
     ),
+    memberOnOwnNode: `${l10n.t('{name} cannot be checked.', { name })} ${ownNodesAdvice()}`,
     notPermitted: l10n.t('The user of the connection may not read the status of {name}. Connect as root.', { name }),
     memberBehind: l10n.t('{name} is far behind the others. Wait until it has caught up.', { name }),
     noQuorum:
@@ -78,6 +80,10 @@ export function operationTexts(): ErrorTexts<'operation'> {
             'The member {member} cannot be chosen: a call through the proxy or load balancer can reach any member. Connect to its own endpoint.',
             { member },
           ),
+          memberOnOwnNode: `${l10n.t('This connection does not lead to {member}.', { member })} ${ownNodesAdvice()}`,
+          otherMember: l10n.t('Nothing was saved: the address of {member} now leads to a different member.', {
+            member,
+          }),
           throughProxy: `${l10n.t('Nothing was changed.')} ${sharedEndpointText()}`,
           learner: l10n.t('A learner cannot be the leader. Promote it first.'),
           futureRevision: l10n.t('The cluster is only at revision {current}.', { current }),

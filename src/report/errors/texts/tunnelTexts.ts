@@ -22,6 +22,7 @@ export type TunnelReason =
   | 'nothingFound'
   | 'noDataDirectory'
   | 'severalFound'
+  | 'otherCluster'
   | 'onlyOnNode'
   | 'noSudo'
   | 'notRoot'
@@ -143,6 +144,11 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       );
     case 'severalFound':
       return l10n.t('{program} found several in {target}: {path}. Choose one of them.', names);
+    case 'otherCluster':
+      return l10n.t(
+        'The hosts {target} lead to different clusters: their cluster IDs or their CAs differ. Name only nodes of one cluster.',
+        names,
+      );
     case 'silent':
       return l10n.t('Nothing answers through the tunnel of {program}. See the log for its messages.', names);
     case 'noSudo':

@@ -3,7 +3,7 @@ import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
 import { proxyReadsText } from '../../../../report/intermediaryText';
 import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';
-import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
+import { forceNewClusterAdvice, onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../../report/quorumText';
 import { withoutPeriod } from '../../../../report/sentences';
 import type { Cluster, TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
@@ -277,6 +277,9 @@ function adviseOnUnhealthyMembers(check: CheckOf<'endpointHealth'>, cluster: Clu
 
 function adviseOnLostQuorum(measured: CheckMeasures['quorum'] | undefined, cluster: Cluster): string {
   if (measured !== undefined && measured.reachable + measured.notAsked >= measured.quorum) {
+    if (measured.needsHosts) {
+      return ownNodesAdvice();
+    }
     return measured.notAsked > 0
       ? l10n.t(
           'The members that were not asked may still have a quorum. Add their endpoints to this connection, then run the health check again.',
@@ -347,6 +350,10 @@ function unknownHealth(unknown: readonly MemberFinding[], members: number): stri
       'The health of {count} of {members} members is unknown: they are not reachable from this machine.',
       numberTexts({ count, members }),
     );
+  }
+  if (unknown.some(({ problem }) => problem?.facts.reason === 'ownNodeOnly')) {
+    const counts = numberTexts({ count, members });
+    return `${l10n.t('The health of {count} of {members} members is unknown.', counts)} ${ownNodesAdvice()}`;
   }
   return count === 1
     ? l10n.t('1 of {members} members was not asked, so its health is unknown. Add its endpoint to this connection.', {

@@ -1,0 +1,35 @@
+/** Members that all advertise the same loopback address, as those of k0s do. Each can be reached only from its own node. */
+import { parseRoute } from '../../base/routeName';
+import type { EndpointFacts, MemberFacts } from '../healthFacts';
+
+/** Returns true for a member that was not asked, because the connection does not lead to its node. */
+export function needsOwnHost({ status }: Pick<MemberFacts, 'status'>): boolean {
+  return status.problem?.code === 'notAsked' && status.problem.facts.reason === 'ownNodeOnly';
+}
+
+/**
+ * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable member. A member gets
+ * those of the host that has its name, or all if there is such a host for each missing member. That only explains silence: no call is ever
+ * sent to a member because of it.
+ * @param unmatched The endpoints of the connection that lead to no member.
+ */
+export function withSilentHosts(
+  members: readonly MemberFacts[],
+  unmatched: readonly EndpointFacts[],
+): readonly MemberFacts[] {
+  const findHost = ({ url }: EndpointFacts) => parseRoute(url).via;
+  const silent = unmatched.filter(route => route.answeredBy?.problem && findHost(route) !== undefined);
+  const missing = members.filter(({ isStarted, endpoint }) => isStarted && endpoint === undefined);
+  const hasHostForEach = new Set(silent.map(findHost)).size >= missing.length;
+  return members.map(member => {
+    const named = silent.filter(route => findHost(route)?.replace(/^.*@|:\d+$/g, '') === member.name);
+    const routes = named.length === 0 && hasHostForEach ? silent : named;
+    const problem = routes[0]?.answeredBy?.problem;
+    if (!problem || !missing.includes(member)) {
+      return member;
+    }
+    return needsOwnHost(member)
+      ? { ...member, endpoints: routes, status: { problem } }
+      : { ...member, endpoints: [...member.endpoints, ...routes] };
+  });
+}
