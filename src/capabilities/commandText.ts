@@ -2,7 +2,7 @@
 
 import { bytesFromText } from '../core/base/bytes';
 import { shellWord } from '../core/base/shellWord';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../report/connectionConfiguration';
 import { prefixFromInput } from '../report/keyInput';
 import type { InputField } from './capability';
 
@@ -54,7 +54,7 @@ export function sourceWords(
     }
     // Certificates on a remote host are discovered together with its endpoints, so `--endpoints` would prevent that.
     return [
-      ...(ssh ? [`--ssh=${quoted(ssh)}`] : []),
+      ...sshHosts({ ssh }).map(host => `--ssh=${quoted(host)}`),
       ...(tls?.source ? [] : [`--endpoints=${quoted(endpoints.join(','))}`]),
     ];
   }

@@ -75,7 +75,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--password <text>', 'The password. Prefer ETCDCTL_PASSWORD: other users can see options.')
     .option(
       '--ssh <host>',
-      'A control plane node. Its endpoints and certificates are found there. With --endpoints, only a tunnel.',
+      'A control plane node, also several times. Its endpoints and certificates are found there. With --endpoints, only a tunnel.',
       collect,
     )
     .option('--kube-context <name>', 'A context of kubectl, for an etcd that runs in pods.')

@@ -64,11 +64,8 @@ export async function chooseContext(options: SourceOptions, signal: AbortSignal)
 
 /** Returns the cluster that etcdctl would use, or the one behind `--ssh` or `--kube-context`. */
 export async function flagConnection(options: SourceOptions, signal: AbortSignal): Promise<ConnectionConfiguration> {
-  const { ssh: [ssh, ...otherHosts] = [], kubeNamespace: namespace } = options;
+  const { ssh, kubeNamespace: namespace } = options;
   const context = await chooseContext(options, signal);
-  if (otherHosts.length > 0) {
-    throw new UsageError('Give --ssh only once. One node leads to all members.');
-  }
   const isDirect = (ssh ?? context) === undefined;
   const settings = isDirect ? readGiven(options) : readGivenForTunnel(options);
   const { tlsServerName: serverName, sendsPassword } = options;

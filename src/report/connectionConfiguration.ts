@@ -27,8 +27,8 @@ export interface ConnectionConfiguration {
   readonly metricsEndpoints?: readonly string[];
   /** What is read instead of a cluster. Never part of the setting. */
   readonly file?: ConnectionFile;
-  /** `[user@]host[:port]`. The endpoints are dialed from there. */
-  readonly ssh?: string;
+  /** `[user@]host[:port]`, or several nodes of the cluster. The endpoints are dialed from each. See {@link sshHosts}. */
+  readonly ssh?: string | readonly string[];
   /** The pods that `kubectl port-forward` leads to. */
   readonly kubectl?: EtcdPods;
   /** Paths of PEM files, by default on the machine where the extension runs. */
@@ -118,5 +118,16 @@ export function placeOf(configuration: ConnectionConfiguration): string {
 
 /** Returns the program that leads to the members and its destination, such as `ssh bastion`; undefined without tunnels. */
 export function wayText({ ssh, kubectl }: Pick<ConnectionConfiguration, 'ssh' | 'kubectl'>): string | undefined {
-  return ssh === undefined ? kubectl && `kubectl ${kubectl.context}` : `ssh ${ssh}`;
+  return ssh === undefined ? kubectl && `kubectl ${kubectl.context}` : `ssh ${sshHosts({ ssh }).join(', ')}`;
+}
+
+/** Returns the hosts of a connection; none if it does not use ssh. */
+export function sshHosts({ ssh = [] }: Pick<ConnectionConfiguration, 'ssh'>): readonly string[] {
+  return [ssh].flat();
+}
+
+/** Returns the value of the field `ssh` for some hosts: each once, and a single one as a string. */
+export function toSshField(hosts: readonly string[]): ConnectionConfiguration['ssh'] {
+  const distinct = [...new Set(hosts)];
+  return distinct.length > 1 ? distinct : distinct[0];
 }

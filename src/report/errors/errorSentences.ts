@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type ErrorCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
+import { sshHosts } from '../connectionConfiguration';
 import { frontEnd } from '../frontEnd';
 import { errorSubject } from './errorSubject';
 import { errorTexts } from './errorTexts';
@@ -37,7 +38,7 @@ export function failureSentence(error: unknown, connections: KnownConnections): 
   const sentence = errorSentence(error, connections);
   const id = isOutage(error) && error.code !== 'cluster.noLeader' ? error.facts.connectionId : undefined;
   const configuration = connections.all.find(({ configuration }) => configuration.id === id)?.configuration;
-  return configuration?.endpoints.length === 1
+  return configuration?.endpoints.length === 1 && sshHosts(configuration).length < 2
     ? `${sentence} ${l10n.t('If the cluster has more members, add their endpoints to the connection.')}`
     : sentence;
 }

@@ -6,7 +6,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { Span } from '../../core/keyspace/partition';
 import { placeOf } from '../connectionConfiguration';
 import { firstNames, shortened, textLanguage } from '../messageText';
-import type { KnownConnection, KnownConnections } from './knownConnections';
+import { hasRoute, type KnownConnection, type KnownConnections } from './knownConnections';
 import type { ErrorSubject } from './texts/errorText';
 
 /** Returns the subject of an error, from its facts and from the connection that they refer to. */
@@ -43,7 +43,7 @@ function connectionOf(error: EtcdscopeError, { all }: KnownConnections): KnownCo
   return (
     all.find(({ replacement }) => replacement === error) ??
     all.find(({ configuration }) => configuration.id === connectionId) ??
-    all.find(({ configuration }) => endpoint !== undefined && configuration.endpoints.includes(String(endpoint)))
+    all.find(({ configuration }) => hasRoute(configuration, endpoint))
   );
 }
 

@@ -1,7 +1,8 @@
 import type { EtcdscopeError } from '../../core/base/errors';
+import { listRoutes } from '../../core/base/routeName';
 import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import type { ConnectionConfiguration } from '../connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../connectionConfiguration';
 
 /** What the sentence about an error can say of its connection. */
 export interface KnownConnection {
@@ -22,4 +23,9 @@ export interface KnownConnection {
 /** The connections of a front end. Errors name one by its id or by an endpoint. */
 export interface KnownConnections {
   readonly all: readonly KnownConnection[];
+}
+
+/** Returns true if the fact `endpoint` of an error is one of the routes of a connection. */
+export function hasRoute(configuration: ConnectionConfiguration, endpoint: unknown): boolean {
+  return listRoutes(configuration.endpoints, sshHosts(configuration)).some(route => route === endpoint);
 }

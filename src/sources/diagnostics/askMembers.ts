@@ -91,7 +91,8 @@ function listPeers(
   const peers =
     answer?.members.map(({ name, clientUrl }) => [name, clientUrl] as const) ??
     parseInitialCluster(profile.flags.get('initial-cluster')).map(([name, url]) => [name, atClientPort(url)] as const);
-  return peers.filter(([, url]) => typeof advertisedAddress(url, [own]) !== 'string');
+  // At its own address, a node reaches only its own member.
+  return peers.filter(([, url]) => url !== endpoint && typeof advertisedAddress(url, [own]) !== 'string');
 }
 
 async function inquire(

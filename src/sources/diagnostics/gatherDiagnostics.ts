@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { throwUnless } from '../../core/base/errors';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/programs';
 import { askMembers, type Login, type MemberRoute } from './askMembers';
@@ -40,7 +40,7 @@ export function sourcesOfConnection({
     return { paths: [file.path] };
   }
   if (ssh !== undefined) {
-    return { hosts: [ssh], login: { tls } };
+    return { hosts: sshHosts({ ssh }), login: { tls } };
   }
   return kubectl ? { pods: kubectl } : { endpoints, login: { tls } };
 }

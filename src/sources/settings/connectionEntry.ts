@@ -8,6 +8,7 @@ import {
   certificateSources,
   connectionColors,
   type EtcdPods,
+  toSshField,
 } from '../../report/connectionConfiguration';
 import { type EndpointProblem, parseEndpoint, type Scheme, schemeOf } from './endpointInput';
 
@@ -108,7 +109,7 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
     : [];
   const tls = parseTls(entry.tls, `${path}.tls`, report);
   // Their names are checked before a program gets them.
-  const ssh = reader.text('ssh');
+  const ssh = toSshField(reader.texts('ssh'));
   const kubectl = reader.has('kubectl') ? parsePods(entry.kubectl, `${path}.kubectl`, report) : undefined;
   const canRead = { ssh: ssh !== undefined, kubectl, pod: kubectl && !kubectl.passwordFrom, talosctl: true };
   if ((kubectl && ssh !== undefined) || (tls.source && !canRead[tls.source])) {
@@ -196,6 +197,18 @@ class FieldReader {
     }
     this.report(`${this.path}.${field}`, 'notAText', isIgnored);
     return undefined;
+  }
+
+  /** Reads a string, or a list of them that is not empty. Of a list with a wrong item, the strings are returned. */
+  texts(field: string): readonly string[] {
+    const items = this.has(field) ? [this.record[field]].flat() : [];
+    const texts = items.filter(item => typeof item === 'string');
+    if (texts.length < items.length) {
+      this.report(`${this.path}.${field}`, 'notAText', true);
+    } else if (this.has(field) && items.length === 0) {
+      this.report(`${this.path}.${field}`, 'empty', true);
+    }
+    return texts;
   }
 
   /** Reads a string that the connection does not require. */

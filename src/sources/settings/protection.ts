@@ -3,9 +3,9 @@ import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoopback } from '../../core/base/loopback';
-import type { EtcdReader } from '../../core/etcd';
+import type { ClusterMember, EtcdReader } from '../../core/etcd';
 import { parseEndpoints } from '../../core/etcd/endpoint';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 
 type Place = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl'>;
 
@@ -56,12 +56,12 @@ async function resolveAddresses({ endpoints, ssh, kubectl }: Place): Promise<rea
   if (kubectl) {
     return [`pods ${kubectl.context} ${kubectl.namespace}`];
   }
-  const node = ssh?.replace(/^.*@/, '').replace(/^\[?(.*?)\]?(?::\d+)?$/, '$1');
+  const nodes = sshHosts({ ssh }).map(host => host.replace(/^.*@/, '').replace(/^\[?(.*?)\]?(?::\d+)?$/, '$1'));
   // Behind a tunnel, a loopback address is one of the remote machine.
-  const ofEndpoints = hostsOf(endpoints).map(({ host, port }) =>
-    resolved(node !== undefined && isLoopback(host) ? node : host, port),
+  const ofEndpoints = hostsOf(endpoints).flatMap(({ host, port }) =>
+    (nodes.length > 0 && isLoopback(host) ? nodes : [host]).map(each => resolved(each, port)),
   );
-  return [...(node === undefined ? [] : [`node ${node}`]), ...(await Promise.all(ofEndpoints)).flat()];
+  return [...nodes.map(node => `node ${node}`), ...(await Promise.all(ofEndpoints)).flat()];
 }
 
 async function resolved(host: string, port: number): Promise<readonly string[]> {
@@ -78,7 +78,8 @@ async function memberAddresses(
   { ssh, kubectl }: Place,
   isHere: boolean,
 ): Promise<readonly string[]> {
-  const urls = (await store.members().catch(() => [])).flatMap(({ clientUrls }) => clientUrls);
+  const members = await store.members().catch(() => []);
+  const urls = members.flatMap(({ clientUrls }) => clientUrls);
   const hosts = hostsOf(urls.slice(0, maxMemberUrls)).filter(
     ({ host }) => isHere || !isLoopback(host.replace('0.0.0.0', 'localhost')),
   );
@@ -86,7 +87,17 @@ async function memberAddresses(
   const addresses = hosts.map(({ host, port }) =>
     (ssh ?? kubectl) ? [addressText(host, port)] : resolved(host, port),
   );
-  return (await Promise.all(addresses)).flat();
+  return [...(await Promise.all(addresses)).flat(), ...members.slice(0, maxMemberUrls).flatMap(nodeAddresses)];
+}
+
+/** A member that advertises a loopback address is known to a connection by its node: that of its peer URL, which usually has its name. */
+function nodeAddresses({ name, clientUrls, peerUrls }: ClusterMember): readonly string[] {
+  const [client] = hostsOf(clientUrls.slice(0, 1));
+  const [peer] = hostsOf(peerUrls.slice(0, 1));
+  if (!client || !peer || !isLoopback(client.host) || isLoopback(peer.host)) {
+    return [];
+  }
+  return [peer.host, name].map(host => addressText(host, client.port)).filter(address => !isLocal(address));
 }
 
 /** Omits URLs that are not valid. */

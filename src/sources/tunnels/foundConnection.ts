@@ -1,9 +1,12 @@
 /** Finds the one cluster behind a host or a context, for front ends that ask no questions. */
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+
+import { type ConnectionConfiguration, sshHosts, toSshField } from '../../report/connectionConfiguration';
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';
-import { onlyOf, type ProgramTools, programError } from './programs';
+import { checkedName, onlyOf, type ProgramTools, programError } from './programs';
+import { onFirstHost } from './severalHosts';
+import { sshHostGrammar } from './ssh';
 
 export interface FindOptions {
   readonly signal?: AbortSignal;
@@ -13,16 +16,25 @@ export interface FindOptions {
 }
 
 /**
- * Returns a connection to the etcd that a control plane node uses. With given endpoints, the host is not searched.
+ * Returns a connection to the etcd that control plane nodes use. The first one that answers is searched, unless endpoints are given.
  * @throws EtcdscopeError `connection.tunnelDown`; `connection.tunnelRefused`, also unless exactly one cluster is found.
  */
-export async function connectionThroughSsh(host: string, options: FindOptions & { readonly root?: string } = {}) {
+export async function connectionThroughSsh(
+  ssh: string | readonly string[],
+  options: FindOptions & { readonly root?: string } = {},
+) {
   const { given, root, programs = {}, signal = new AbortController().signal } = options;
-  const found: readonly FoundEtcd[] = given?.endpoints
-    ? [{ system: 'etcd', reach: { endpoints: given.endpoints, ssh: host } }]
-    : await findOnHost(host, programs, signal, root);
-  const names = found.map(({ system, reach }) => `${system} (${reach.endpoints.join(',')})`);
-  return connectionOf(onlyOf(found, names, { program: 'ssh', target: host }), host, options);
+  const hosts = sshHosts({ ssh }).map(host => checkedName('ssh', host, sshHostGrammar));
+  const { reach, ...found } = await onFirstHost(hosts, async host => {
+    const all: readonly FoundEtcd[] = given?.endpoints
+      ? [{ system: 'etcd', reach: { endpoints: given.endpoints, ssh: host } }]
+      : await findOnHost(host, programs, signal, root);
+    const names = all.map(({ system, reach }) => `${system} (${reach.endpoints.join(',')})`);
+    return onlyOf(all, names, { program: 'ssh', target: host });
+  });
+  // The host that has answered comes first, so that nothing waits for those before it again.
+  const ordered = toSshField([...sshHosts(reach), ...hosts]);
+  return connectionOf({ ...found, reach: { ...reach, ssh: ordered } }, hosts[0] ?? '', options);
 }
 
 /**

@@ -2,12 +2,13 @@
 
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { Transport } from '../../core/etcd';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
 import { type PodApprover, readThroughPod } from './certificatePod';
 import { kubectlForwarder, readReferences } from './kubectl';
 import { type Reach, readOnHost } from './nodeFinder';
 import { checkedName, type Invocation, type ProgramTools, programError, readJson, textOrEmpty } from './programs';
+import { onFirstHost, SeveralHosts } from './severalHosts';
 import { memberHostGrammar, sshForwarder } from './ssh';
 import { Tunnels } from './tunnels';
 
@@ -134,12 +135,16 @@ function hasReason(error: unknown, reason: string): error is EtcdscopeError {
 }
 
 export function tunnelsOf({ ssh, kubectl }: Reach, tools: ProgramTools): Transport | undefined {
-  const forwarder = ssh === undefined ? kubectl && kubectlForwarder(kubectl, tools) : sshForwarder(ssh, tools);
-  return forwarder && new Tunnels(forwarder, tools.log);
+  const byHost = new Map(sshHosts({ ssh }).map(host => [host, new Tunnels(sshForwarder(host, tools), tools.log)]));
+  if (byHost.size > 1) {
+    return new SeveralHosts(byHost);
+  }
+  const [only] = byHost.values();
+  return only ?? (kubectl && new Tunnels(kubectlForwarder(kubectl, tools), tools.log));
 }
 
 async function readCredentials(
-  { endpoints: [endpoint = ''], ssh = '', kubectl, tls }: Reach,
+  { endpoints: [endpoint = ''], ssh, kubectl, tls }: Reach,
   tools: ProgramTools,
   signal: AbortSignal,
 ): Promise<RemoteCredentials> {
@@ -152,7 +157,7 @@ async function readCredentials(
   const paths = wanted.map(([, path = '']) => path);
   const contents = await (kubectl
     ? readReferences(kubectl, paths, tools, signal)
-    : readOnHost(ssh, paths, tools, signal));
+    : onFirstHost(sshHosts({ ssh }), host => readOnHost(host, paths, tools, signal)));
   return Object.fromEntries(wanted.map(([name], index) => [name, contents[index]]));
 }
 

@@ -12,7 +12,7 @@ import { isRecord } from '../../core/base/isRecord';
 import { shellWord } from '../../core/base/shellWord';
 import { readKey } from '../../core/keyspace/readKey';
 import { settings } from '../../manifest/ids';
-import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts, wayText } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';
 import { findAuditLog } from '../shared/connections/auditLogs';
@@ -170,7 +170,7 @@ async function etcdctlItems(
   configuration: ConnectionConfiguration,
   target: KeyTarget | PrefixTarget,
 ) {
-  const host = configuration.ssh ?? (configuration.kubectl && l10n.t('a pod of etcd'));
+  const host = sshHosts(configuration)[0] ?? (configuration.kubectl && l10n.t('a pod of etcd'));
   const detail = host && l10n.t('Run it on {0}, not on this machine', host);
   const isPrefix = 'prefix' in target;
   const key = isPrefix ? target.prefix : target.key;

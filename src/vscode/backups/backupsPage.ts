@@ -11,7 +11,7 @@ import {
 import { throwIfUnexpected } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
 import { about } from '../../report/buttons';
-import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, isCluster, sshHosts } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { fetchFile, openBackupAccess } from '../../sources/backups';
@@ -94,10 +94,11 @@ async function askForLocation(
     },
     backupPki: { prompt: checkBackupsCapability.input.fields.pki?.description, usual: keysFolder },
   }[name];
+  const [host] = sshHosts(connection);
   const answer = await showInputBox({
     title,
     prompt,
-    value: connection[name] ?? (connection.ssh ? `${connection.ssh}:${usual}` : usual),
+    value: connection[name] ?? (host ? `${host}:${usual}` : usual),
     validateInput: text =>
       text === '' || isBackupLocation(text) ? undefined : l10n.t('Enter an absolute path, or HOST:/PATH.'),
   });

@@ -1,14 +1,17 @@
 /** Asks where a cluster runs, and discovers its endpoints and certificates. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
+import { toSshField } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { listContexts, listEtcdPods, nameGrammar } from '../../sources/tunnels/kubectl';
 import { type FoundEtcd, findOnHost, type Reach } from '../../sources/tunnels/nodeFinder';
 import { type FoundPods, findInNamespace } from '../../sources/tunnels/podFinder';
 import type { ProgramTools } from '../../sources/tunnels/programs';
+import { onFirstHost, splitHosts } from '../../sources/tunnels/severalHosts';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
 import {
   createQuickPick,
@@ -175,7 +178,9 @@ async function askThroughSsh(
     }
     host = answer.value;
     // An account that may only forward ports cannot run the search, and the user then enters the endpoints.
-    const found = await search(host, signal => findOnHost(host, programs, signal), 'ended');
+    const named = splitHosts(host);
+    const ssh = toSshField(named);
+    const found = await search(host, signal => onFirstHost(named, each => findOnHost(each, programs, signal)), 'ended');
     if (found === undefined) {
       continue;
     }
@@ -197,8 +202,8 @@ async function askThroughSsh(
     });
     const reach =
       typeof chosen === 'object' && chosen.value === 'enter'
-        ? await askEndpoints(place, { ...kept, ssh: host })
-        : mapAnswer(chosen, each => (each as FoundEtcd).reach);
+        ? await askEndpoints(place, { ...kept, ssh })
+        : mapAnswer(chosen, each => ({ ...(each as FoundEtcd).reach, ssh }));
     if (reach !== 'back') {
       return reach;
     }
@@ -210,7 +215,7 @@ async function askHost(place: StepPlace, hosts: readonly string[], current: stri
   if (hosts.length > 0) {
     const answer = await askChoice<string>({
       ...place,
-      placeholder: l10n.t('Choose a host, or enter one such as admin@10.0.0.1'),
+      placeholder: l10n.t('Choose a host, or enter one or several such as admin@10.0.0.1'),
       choices: [
         ...hosts.map(host => row(host, host, 'remote')),
         { ...row('', l10n.t('Enter a Host'), 'edit'), alwaysShow: true },
@@ -228,9 +233,15 @@ async function askHost(place: StepPlace, hosts: readonly string[], current: stri
     ...place,
     value: typed || current,
     isAccepted: typed !== '',
-    prompt: l10n.t('A control plane node or a bastion. Jump hosts and keys are taken from your ssh configuration.'),
+    prompt: l10n.t(
+      'A control plane node or a bastion. For k0s, enter all controllers, with spaces between them. Jump hosts and keys are taken from your ssh configuration.',
+    ),
     placeholder: 'admin@10.0.0.1',
-    validate: text => (sshHostGrammar.test(text.trim()) ? undefined : l10n.t('Enter {0}.', '[user@]host[:port]')),
+    validate: text => {
+      const named = splitHosts(text);
+      const isValid = named.length > 0 && named.every(host => sshHostGrammar.test(host));
+      return isValid ? undefined : l10n.t('Enter {0}.', '[user@]host[:port]');
+    },
   });
 }
 

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 import { usesTls } from '../../sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */
@@ -20,9 +20,9 @@ function withoutEmpty<T extends object>(record: T): T {
   return Object.fromEntries(Object.entries(record).filter(isKept)) as T;
 }
 
-/** Returns the suggested name: the ssh host, the context, or the host of the first endpoint. */
+/** Returns the suggested name: the first ssh host, the context, or the host of the first endpoint. */
 export function suggestedName({ endpoints, ssh, kubectl }: Omit<ConnectionDraft, 'name'>): string {
-  const way = ssh?.replace(/^.*@|:\d+$/g, '') ?? kubectl?.context;
+  const way = sshHosts({ ssh })[0]?.replace(/^.*@|:\d+$/g, '') ?? kubectl?.context;
   if (way !== undefined) {
     return way;
   }

@@ -1,7 +1,9 @@
 /** The steps of Test Connection. Each requires the previous one, so an error shows which steps have succeeded. */
+
 import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '../../core/base/errors';
 import { isUnencrypted } from '../../core/base/loopback';
+import { sshHosts } from '../../report/connectionConfiguration';
 import { errorSummary } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
 import { usesTls } from '../../sources/settings/endpointInput';
@@ -15,7 +17,8 @@ export function stepLines(
   outcome: { readonly error: EtcdscopeError } | { readonly isAuthenticationDisabled: boolean },
 ): readonly string[] {
   const { endpoints, ssh, kubectl, tls } = reach;
-  const target = ssh ?? kubectl?.context;
+  const hosts = sshHosts({ ssh });
+  const target = hosts.length > 1 ? l10n.t('at least one of {0}', hosts.join(', ')) : (hosts[0] ?? kubectl?.context);
   const error = 'error' in outcome ? outcome.error : undefined;
   const isAuthenticationDisabled = 'error' in outcome ? false : outcome.isAuthenticationDisabled;
   const steps: readonly (readonly [Step, name: string, result: string | false | undefined])[] = [

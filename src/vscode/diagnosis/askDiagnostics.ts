@@ -1,10 +1,11 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isCluster } from '../../report/connectionConfiguration';
+import { isCluster, sshHosts } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { type DiagnosticsSources, sourcesOfConnection } from '../../sources/diagnostics/gatherDiagnostics';
 import { listContexts } from '../../sources/tunnels/kubectl';
+import { splitHosts } from '../../sources/tunnels/severalHosts';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
 import { programTools } from '../shared/connections/remotePrompts';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
@@ -71,7 +72,7 @@ export async function askDiagnostics(services: Services): Promise<ChosenDiagnost
       choice(
         'plug',
         shortened(each.name),
-        each.ssh ? `${shortened(each.ssh)}: ${throughSsh}` : shortened(each.endpoints.join(', ')),
+        each.ssh ? `${shortened(sshHosts(each).join(', '))}: ${throughSsh}` : shortened(each.endpoints.join(', ')),
         () => ({ ...sourcesOfConnection(each), name: each.name, connectionId: each.id }),
       ),
     ),
@@ -112,18 +113,17 @@ export async function askForHosts(
   title: string,
   known: readonly string[] = [],
 ): Promise<readonly string[] | undefined> {
-  const hostsIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
   const answer = await showInputBox({
     title,
     value: known.join(' '),
     prompt: l10n.t('The nodes that run etcd, as you name them for ssh, with spaces between them'),
     placeHolder: (await configuredHosts()).slice(0, 3).join(' ') || 'root@cp-1 root@cp-2 root@cp-3',
     validateInput: text =>
-      hostsIn(text).every(host => sshHostGrammar.test(host))
+      splitHosts(text).every(host => sshHostGrammar.test(host))
         ? undefined
         : l10n.t('Write each as host, user@host or user@host:port.'),
   });
-  const hosts = hostsIn(answer ?? '');
+  const hosts = splitHosts(answer ?? '');
   return hosts.length > 0 ? hosts : undefined;
 }
 

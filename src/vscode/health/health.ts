@@ -18,6 +18,7 @@ import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';
 import type { HealthReport } from '../../core/health/healthReport';
+import { placeOf } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isLive } from '../shared/connections/connection';
@@ -253,12 +254,12 @@ export class Health extends DisposableOwner {
     return changes;
   }
 
-  /** Forgets the results of connections that were removed or have new endpoints. */
+  /** Forgets the results of connections that were removed or have new endpoints or hosts. */
   private forgetChanged(): void {
     const { connections } = this.services;
     for (const { configuration } of this.checks.outcomes) {
-      const now = connections.find(configuration.id)?.configuration.endpoints;
-      if (now === undefined || now.join(' ') !== configuration.endpoints.join(' ')) {
+      const now = connections.find(configuration.id)?.configuration;
+      if (now === undefined || placeOf(now) !== placeOf(configuration)) {
         this.checks.forget(configuration.id);
         this.reports.delete(configuration.id);
         this.fullyChecked.delete(configuration.id);

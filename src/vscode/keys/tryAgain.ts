@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isOutage } from '../../core/base/errors';
+import { hasRoute } from '../../report/errors/knownConnections';
 import { shortened } from '../../report/messageText';
 import { showError } from '../shared/commandRegistry';
 import { showErrorMessage } from '../shared/dialogs/dialogs';
@@ -21,9 +22,8 @@ export async function offeringRetry(
     await job();
   } catch (error) {
     const { connectionId, endpoint } = isOutage(error) ? error.facts : {};
-    const connection = connections.all.find(
-      ({ configuration: { id, endpoints } }) =>
-        id === connectionId || (connectionId === undefined && endpoints.includes(String(endpoint))),
+    const connection = connections.all.find(({ configuration }) =>
+      connectionId === undefined ? hasRoute(configuration, endpoint) : configuration.id === connectionId,
     );
     if (!connection) {
       throw error;

@@ -24,6 +24,15 @@ describe('the secrets of connections', () => {
     assert.equal(await passwordOf({ id: 'other', endpoints: [one] }), undefined);
   });
 
+  it('belong to the hosts, in any order', async () => {
+    const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
+    await secrets.store({ ...owner, ssh: ['cp1', 'cp2'] }, 'credentials', 'stored');
+    assert.equal(await secrets.get({ ...owner, ssh: ['cp2', 'cp1'] }, 'credentials'), 'stored');
+    for (const ssh of [undefined, 'cp1', ['cp1', 'cp2', 'other']]) {
+      assert.equal(await secrets.get({ ...owner, ssh }, 'credentials'), undefined);
+    }
+  });
+
   it('include the passphrase of one key file', async () => {
     const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
     await secrets.store(owner, 'passphrase', 'stored');

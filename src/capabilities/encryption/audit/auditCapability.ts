@@ -7,6 +7,7 @@ import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/a
 import { configurationDigest } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { settleAsFact } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
+import { needsOwnHost } from '../../../core/health/members/ownNodes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -158,9 +159,12 @@ async function readMemberAddresses({ store }: Source, signal?: AbortSignal): Pro
   }
   const { members = [], leader } = (await settleAsFact(collectMembers(store, { isBrief: true, signal }))).value ?? {};
   return members
-    .filter(({ isLearner }) => !isLearner)
+    .filter(member => !member.isLearner && !needsOwnHost(member))
     .toSorted((a, b) => Number(a.id === leader) - Number(b.id === leader))
-    .flatMap(({ endpoint, clientUrls }) => endpoint ?? clientUrls[0] ?? []);
+    .flatMap(
+      ({ endpoint, endpoints, clientUrls }) =>
+        endpoint ?? endpoints.find(({ isConfigured }) => isConfigured)?.url ?? clientUrls[0] ?? [],
+    );
 }
 
 async function readClusterId({ store }: Source, signal?: AbortSignal): Promise<string | undefined> {

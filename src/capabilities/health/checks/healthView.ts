@@ -12,6 +12,7 @@ import type {
   Limit,
   MemberFinding,
 } from '../../../core/health/healthReport';
+import { needsOwnHost } from '../../../core/health/members/ownNodes';
 import { wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';
@@ -152,7 +153,10 @@ function addressOf({ members }: HealthFacts, memberId: string): string {
 
 /** Returns an address of each member. If the members are unknown, those of the connection. */
 function addressesOf(configured: readonly string[], facts: HealthFacts): readonly string[] {
-  const known = facts.members.map(({ id }) => addressOf(facts, id.toString(16))).filter(address => address !== '');
+  const known = facts.members
+    .filter(member => !needsOwnHost(member))
+    .map(({ id }) => addressOf(facts, id.toString(16)))
+    .filter(address => address !== '');
   return known.length > 0 ? known : configured;
 }
 
@@ -165,12 +169,13 @@ function clusterOf(result: HealthResult): Cluster {
   const { configuration, facts } = result;
   const leader = facts.leader?.toString(16);
   const reached = facts.members.flatMap(({ endpoint }) => endpoint ?? []);
-  const own = configuration.endpoints.filter(endpoint => reached.includes(endpoint));
+  const own = facts.configuredEndpoints.filter(endpoint => reached.includes(endpoint));
   // A command for the whole cluster needs an endpoint that responds, even if it is not one of the connection.
   const [responding] = [own, reached].filter(({ length }) => length > 0);
   return {
-    etcdctl: (args, endpoint) => etcdctlCommand(args, configuration, endpoint === undefined ? responding : [endpoint]),
-    addresses: addressesOf(configuration.endpoints, facts),
+    etcdctl: (args, endpoint) =>
+      etcdctlCommand(args, configuration, endpoint === undefined ? responding : endpoint.split(',')),
+    addresses: addressesOf(facts.configuredEndpoints, facts),
     members: facts.members.flatMap(({ id, endpoint, isLearner }) =>
       endpoint === undefined || isLearner ? [] : [{ memberId: id.toString(16), endpoint }],
     ),

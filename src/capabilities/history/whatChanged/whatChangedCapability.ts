@@ -8,6 +8,7 @@ import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { countKeys, currentRevision } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { sshHosts } from '../../../report/connectionConfiguration';
 import { prefixFromInput } from '../../../report/keyInput';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
@@ -121,7 +122,7 @@ export async function readTimeline(
   const { namespace, resource, writer } = asked;
   // A silent controller manager is listed under every filter.
   const isEmpty = timeline.problems.length === 0 && timeline.lines.every(({ cause }) => isStoppedController(cause));
-  const { ssh } = source.configuration;
+  const [ssh] = sshHosts(source.configuration);
   const startsLate = since === undefined && !earlier && timeline.since > 1n;
   const lacksHistory =
     startsLate || isSinceUnknown || timeline.gap !== undefined || timeline.recordedSince !== undefined;

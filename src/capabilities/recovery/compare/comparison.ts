@@ -1,4 +1,6 @@
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { isLoopbackUrl } from '../../../core/base/loopback';
+import { nameRoute } from '../../../core/base/routeName';
+import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';
 import type { ListedComparison } from './compareSources';
@@ -54,5 +56,13 @@ export function areTwoPlaces(
     return false;
   }
   // Two users of one cluster have a common endpoint.
-  return !left.endpoints.some(endpoint => right.endpoints.includes(endpoint));
+  const ofRight = listPlaces(right);
+  return !listPlaces(left).some(place => ofRight.includes(place));
+}
+
+/** Behind ssh, a loopback address is a different place on each host. */
+function listPlaces({ endpoints, ssh }: ConnectionConfiguration): readonly string[] {
+  return endpoints.flatMap(url =>
+    ssh !== undefined && isLoopbackUrl(url) ? sshHosts({ ssh }).map(host => nameRoute(url, host)) : url,
+  );
 }

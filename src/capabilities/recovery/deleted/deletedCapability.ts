@@ -4,6 +4,7 @@ import { prefixRange } from '../../../core/base/keyValue';
 import type { ShapeType } from '../../../core/base/shape';
 import type { HeldStates } from '../../../core/keyspace/history/heldStates';
 import { addEtcdPrefixes, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { sshHosts } from '../../../report/connectionConfiguration';
 import { prefixFromInput } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
@@ -140,5 +141,5 @@ async function findRows(
 
 /** kine has no write-ahead log. */
 async function readLogCopy({ store, configuration }: Source, { signal }: RunContext): Promise<LogCopy | undefined> {
-  return store && !store.isKine ? describeLogCopy(store, { signal }, configuration.ssh) : undefined;
+  return store && !store.isKine ? describeLogCopy(store, { signal }, sshHosts(configuration)[0]) : undefined;
 }

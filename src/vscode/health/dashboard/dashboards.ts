@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { record, text } from '../../../core/base/shape';
+import { placeOf } from '../../../report/connectionConfiguration';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';
@@ -15,7 +16,7 @@ const keptDashboard = record({ connectionId: text(500) });
 export class Dashboards extends DisposableOwner {
   private readonly panels = new Map<string, DashboardPanel>();
   /** Kept after a tab is closed, so that its charts continue when it is opened again. */
-  private readonly memories = new Map<string, { readonly endpoints: string; readonly memory: ClusterMemory }>();
+  private readonly memories = new Map<string, { readonly place: string; readonly memory: ClusterMemory }>();
 
   constructor(private readonly services: Services) {
     super();
@@ -63,17 +64,18 @@ export class Dashboards extends DisposableOwner {
   }
 
   /**
-   * Returns the data of a connection. It starts empty if the endpoints have changed, because they can belong to a different
+   * Returns the data of a connection. It starts empty if the endpoints or hosts have changed, because they can belong to a different
    * cluster.
    */
   private memoryOf(connectionId: string): ClusterMemory {
-    const endpoints = this.services.connections.find(connectionId)?.configuration.endpoints.join(' ') ?? '';
+    const connection = this.services.connections.find(connectionId);
+    const place = connection ? placeOf(connection.configuration) : '';
     const kept = this.memories.get(connectionId);
-    if (kept?.endpoints === endpoints) {
+    if (kept?.place === place) {
       return kept.memory;
     }
     const memory = new ClusterMemory();
-    this.memories.set(connectionId, { endpoints, memory });
+    this.memories.set(connectionId, { place, memory });
     return memory;
   }
 

@@ -26,12 +26,14 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { commands } from '../../../manifest/commands';
 import { about, type ButtonAbout } from '../../../report/buttons';
+import { sshHosts } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { lastSegment } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { fetchLog } from '../../../sources/tunnels/fetchLog';
+import { onFirstHost } from '../../../sources/tunnels/severalHosts';
 import { findAuditLog } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableParts } from '../../shared/connections/connectedSource';
 import { programTools } from '../../shared/connections/remotePrompts';
@@ -211,7 +213,7 @@ async function fetchAndRead(
   content: ShownTimeline,
 ): Promise<ShownTimeline | undefined> {
   const { connections, log } = services;
-  const { ssh = '', name = '' } = connections.find(connectionId)?.configuration ?? {};
+  const { ssh, name = '' } = connections.find(connectionId)?.configuration ?? {};
   const file = await askForFile({
     title: l10n.t('Save the Write-Ahead Log, Which Contains Every Secret'),
     name: `${name}-member`,
@@ -223,8 +225,10 @@ async function fetchAndRead(
   if (!file) {
     return undefined;
   }
-  await withCancellableProgress(l10n.t('Fetching the write-ahead log from {0}', shortened(ssh)), (_report, signal) =>
-    fetchLog(ssh, file.fsPath, programTools(log), signal),
+  await onFirstHost(sshHosts({ ssh }), host =>
+    withCancellableProgress(l10n.t('Fetching the write-ahead log from {0}', shortened(host)), (_report, signal) =>
+      fetchLog(host, file.fsPath, programTools(log), signal),
+    ),
   );
   await vscode.commands.executeCommand(commands.openSnapshot, file);
   const { id } =

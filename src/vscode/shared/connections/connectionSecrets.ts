@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 
 /**
  * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to
@@ -94,10 +94,11 @@ function memoryKey(machine: string): string {
   return `storedSecrets ${machine}`;
 }
 
-/** Returns the name under which a secret is stored. The order of endpoints does not matter, and neither do duplicates. */
+/** Returns the name under which a secret is stored. The order of endpoints and hosts does not matter, and neither do duplicates. */
 function secretName({ id, endpoints, ssh, kubectl, username, tls }: SecretOwner, kind: Kind): string {
   // Behind a different host or context, the same endpoint is a different cluster.
-  const way = ssh ?? (kubectl && [kubectl.context, kubectl.namespace, kubectl.selector]);
+  const way =
+    sshHosts({ ssh }).toSorted().join(' ') || (kubectl && [kubectl.context, kubectl.namespace, kubectl.selector]);
   const files = listSecretSources({ tls, kubectl }, kind);
   const owner = [id, [...new Set(endpoints)].sort(), username ?? '', ...(way ? [way] : []), ...files];
   return `etcdscope.${kind} ${JSON.stringify(owner)}`;

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { describePod, type PodPlan } from '../../../report/certificatePodQuestion';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 import { sentences } from '../../../report/errors/texts/errorText';
 import { sudoReason } from '../../../report/errors/texts/tunnelTexts';
 import { shortened } from '../../../report/messageText';
@@ -117,14 +117,18 @@ function confirmReading(configuration: ConnectionConfiguration, isRenewal: boole
   return confirmDanger({ message, detail: detail.filter(Boolean).join('\n\n'), confirmLabel: l10n.t('Read and Save') });
 }
 
-function phraseReadingQuestion({ name, ssh = '', kubectl, tls }: ConnectionConfiguration): string {
+function phraseReadingQuestion({ name, ssh, kubectl, tls }: ConnectionConfiguration): string {
   if (tls?.source === 'talosctl') {
     return l10n.t("Read the admin certificate of '{0}' and its private key with talosctl?", name);
   }
   if (kubectl) {
     return l10n.t("Read the credentials of '{0}' from Secrets in {1}?", name, shortened(kubectl.namespace));
   }
-  return l10n.t("Read the certificates and the private key of '{0}' on {1}?", name, shortened(ssh));
+  return l10n.t(
+    "Read the certificates and the private key of '{0}' on {1}?",
+    name,
+    shortened(sshHosts({ ssh }).join(', ')),
+  );
 }
 
 async function askForCopies(configuration: ConnectionConfiguration, { facts }: EtcdscopeError): Promise<boolean> {
