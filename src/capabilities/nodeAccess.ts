@@ -28,8 +28,8 @@ export interface NodeAccess {
   ): Promise<T>;
   /** The caller closes it. */
   openSnapshot(path: string, signal: AbortSignal): Promise<FileSource & { close(): Promise<void> }>;
-  /** The front end closes it. */
-  openCluster(node: NodeSetup, signal: AbortSignal): Promise<ClusterSource>;
+  /** Connects with the certificates of the first node, through all that have its endpoint. The front end closes it. */
+  openCluster(nodes: readonly [NodeSetup, ...NodeSetup[]], signal: AbortSignal): Promise<ClusterSource>;
   /** Returns the marks of the user's connections that lead to this host, or to one of these client URLs. */
   findProtection(
     host: string,

@@ -2,6 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import * as l10n from '@vscode/l10n';
+import { findRepeatedLoopback } from '../../core/base/loopback';
 import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { Finding } from '../../core/diagnosis/finding';
@@ -256,11 +257,23 @@ export function freeSpace(cluster: Cluster, hasRoom: boolean): readonly NodeStep
   const all = cluster.voters ?? cluster.members;
   const node = inferSetup(cluster, all[0]);
   const through = all.length > 1 ? listEndpoints(cluster, all) : [node.endpoint];
+  if (!hasRoom && findRepeatedLoopback(through).size > 0) {
+    return freeSpaceOnEachNode(cluster, all);
+  }
   return [
     ...withTools(node),
     ...(hasRoom ? [] : [{ kind: 'freeSpace', node, through } as const]),
     { kind: 'disarmAlarms', node },
   ];
+}
+
+/** For members that listen only on their own nodes. */
+function freeSpaceOnEachNode(cluster: Cluster, members: readonly Member[]): readonly NodeStep[] {
+  const steps = members.flatMap((member): readonly NodeStep[] => {
+    const { node, id } = locateMember(cluster, member);
+    return [...withTools(node), { kind: 'freeSpace', node, through: [node.endpoint], id }];
+  });
+  return [...steps, { kind: 'disarmAlarms', node: inferSetup(cluster, members.at(-1)) }];
 }
 
 /** Returns the host and the port at which the others reach a member. */

@@ -164,9 +164,8 @@ class Roll {
       const member =
         inquiry?.error &&
         (this.onNode(name) ??
-          this.members.find(
-            each => each.listed?.clientUrl === endpoint || each.files.some(file => file.name === name),
-          ));
+          onlyOne(this.members.filter(each => each.listed?.clientUrl === endpoint)) ??
+          this.members.find(each => each.files.some(file => file.name === name)));
       if (member) {
         member.refusal = inquiry;
       }
@@ -271,7 +270,9 @@ class Roll {
       const endpoint = name.split(' ')[0] ?? '';
       const listed =
         this.asked.get(endpoint) ??
-        this.members.find(each => (each.listed?.clientUrl ?? flagOf(each, 'advertise-client-urls')) === endpoint);
+        onlyOne(
+          this.members.filter(each => (each.listed?.clientUrl ?? flagOf(each, 'advertise-client-urls')) === endpoint),
+        );
       return listed ?? (known.length === 1 && !known[0]?.answer ? known[0] : this.named(endpoint, false));
     }
     const named = this.withId(metrics?.id) ?? this.members.filter(each => mentions(name, each.name)).at(-1);
@@ -357,4 +358,9 @@ class Roll {
   private placesOf({ runs, files }: Member): readonly string[] {
     return [...new Set([...runs.map(({ file }) => file), ...files.map(({ name }) => name)])];
   }
+}
+
+/** An address that several members advertise identifies none of them. */
+function onlyOne(members: readonly Member[]): Member | undefined {
+  return members.length === 1 ? members[0] : undefined;
 }

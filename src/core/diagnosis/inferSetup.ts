@@ -84,6 +84,11 @@ function inferUnit({ node, runs, files }: Member): string | undefined {
 }
 
 function inferClient(cluster: Cluster, member: Member | undefined, endpoint = ''): ClientFiles {
+  const { node } = member ?? {};
+  // k0s writes the flags of etcd to no file, but has a client certificate in a known place.
+  if (node?.flags.size === 0 && node.client.certificateFile && endpoint.startsWith('https')) {
+    return node.client;
+  }
   const flag = (name: string) => inferFlag(cluster, member, name);
   // A peer certificate always permits calling, which a server certificate need not.
   const side = flag('peer-trusted-ca-file') === flag('trusted-ca-file') ? 'peer-' : '';

@@ -84,8 +84,8 @@ export interface StepFields {
   addMember: Through;
   promoteMember: Through & ListedAs;
   updateMember: Through & ListedAs;
-  /** Compacts all history, and defragments one member at a time. */
-  freeSpace: Through;
+  /** Compacts all history, and defragments one member at a time. With an ID in hexadecimal digits, only that member may answer. */
+  freeSpace: Through & Pick<ListedAs, 'id'>;
   disarmAlarms: object;
 
   keepCertificates: object;

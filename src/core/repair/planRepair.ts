@@ -1,5 +1,6 @@
 /** Makes the plans of the repairs. The steps get only what machines and members have reported, and nothing from a log. */
 
+import { findRepeatedLoopback } from '../base/loopback';
 import type { ListedMember } from '../diagnosis/files/pastedOutput';
 import { parseInitialCluster } from '../diagnosis/knownMember';
 import type { LiveAnswer } from '../diagnosis/liveAnswer';
@@ -50,12 +51,14 @@ function findClientUrl({ profile, node }: Machine): string {
 export function planVerification(situation: Situation): Pick<RepairPlan, 'preparation' | 'verification'> {
   const nodes = listSetups(withMembers(situation.machines));
   const withKubectl = situation.machines.filter(({ kubectl }) => kubectl);
+  // At an address that all of them advertise, etcdctl would compare one member with itself.
+  const canCompare = findRepeatedLoopback(withMembers(situation.machines).map(findClientUrl)).size === 0;
   return {
     preparation: stepsOn(nodes, 'prepare', 'provideTools'),
     verification: [
       ...nodes.map((node): NodeStep => ({ kind: 'awaitMember', node, minRevision: 0n })),
       ...stepsOn(nodes, 'proveWrites'),
-      ...stepsOn(nodes.slice(0, 1), 'requireAgreement'),
+      ...stepsOn(canCompare ? nodes.slice(0, 1) : [], 'requireAgreement'),
       ...stepsOn(listSetups(withKubectl), 'awaitKubectl'),
     ],
   };

@@ -7,7 +7,7 @@ import { getOrCreate } from '../../core/base/collections';
 import { throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
 import { diagnose } from '../../core/diagnosis/diagnose';
 import type { NodeProfile } from '../../core/nodes/nodeProfile';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, toSshField } from '../../report/connectionConfiguration';
 import type { Login } from '../diagnostics/askMembers';
 import { gatherDiagnostics } from '../diagnostics/gatherDiagnostics';
 import { withSurvivingFiles } from '../files/openSurvivingFiles';
@@ -85,13 +85,15 @@ export async function openNodes({
         return false;
       }
     },
-    openCluster: async ({ host, endpoint, client }, signal) => {
+    openCluster: async (nodes, signal) => {
+      const [{ host, endpoint, client }] = nodes;
+      const alike = nodes.filter(node => node.endpoint === endpoint);
       const configuration: ConnectionConfiguration = {
         // No connection can have this id, so a change of this cluster is never sent through one.
         id: ':repair',
         name: host,
         endpoints: [endpoint],
-        ssh: sshHost(host),
+        ssh: isOnNode ? undefined : toSshField(alike.map(node => node.host)),
         ...(client?.caFile && { tls: { ...client, ...(!isOnNode && { source: 'ssh' }) } }),
         ...(mayUsePassword(host) && { username: login?.username }),
       };

@@ -76,6 +76,9 @@ export async function decideRepair(survey: Survey, request: RepairRequest): Prom
   if (!isAsked && !isOpen && isHealthy(survey) && refusal?.reason !== 'unreached') {
     return 'healthy';
   }
+  if (refusal?.reason === 'system' && !isAsked && !isOpen && isOnlyFull(survey)) {
+    return decideFreeing(survey, { ...survey, gone, broken: [], run: nameRun() });
+  }
   if (refusal) {
     return refusal;
   }
@@ -106,6 +109,18 @@ function isHealthy({ diagnosis: { causes, cluster }, machines }: Survey): boolea
     causes.length === 0 &&
     main?.members.every(row => isRowServing(row) && !row.isLearner) === true &&
     machines.every(({ member, kubectl }) => (!member || isServing(member)) && kubectl?.isSuccess !== false)
+  );
+}
+
+/** Returns true if the repair consists of calls to etcd, so that it does not matter what runs the members. */
+function isOnlyFull({ diagnosis, machines }: Survey): boolean {
+  const main = findRealAnswer(diagnosis);
+  return (
+    main?.hasLeader === true &&
+    main.alarms.includes('NOSPACE') &&
+    !main.alarms.includes('CORRUPT') &&
+    groupByData(diagnosis).length <= 1 &&
+    machines.every(({ doubt }) => doubt === undefined || doubt.reason === 'system')
   );
 }
 
@@ -255,11 +270,12 @@ async function decideByCause(survey: Survey, known: Situation): Promise<ChosenRu
 
 async function decideFreeing({ access, signal }: Survey, situation: Situation): Promise<ChosenRun | RepairRefusal> {
   const serving = situation.machines.filter(({ member }) => member?.answer?.hasLeader);
-  if (!serving[0]) {
+  const [first, ...others] = serving.map(({ node }) => node);
+  if (!first) {
     return refuse('byHand');
   }
   const quotaBytes = Math.min(...serving.map(readQuota));
-  const freeing = await freeSpaceChange(await access.openCluster(serving[0].node, signal), { quotaBytes }, signal);
+  const freeing = await freeSpaceChange(await access.openCluster([first, ...others], signal), { quotaBytes }, signal);
   const changes = { guards: [], reversible: [], final: [], undo: [] };
   const plan: RepairPlan = {
     run: situation.run,
@@ -267,7 +283,8 @@ async function decideFreeing({ access, signal }: Survey, situation: Situation): 
     targets: listHosts(serving),
     gone: [],
     ...changes,
-    ...planVerification({ ...situation, machines: serving }),
+    // Freeing space ends with a write to each member, so nothing has to run on a node that a repair does not know.
+    ...planVerification({ ...situation, machines: serving.some(({ doubt }) => doubt) ? [] : serving }),
   };
   return begin(situation, plan, { freeing });
 }

@@ -30,7 +30,7 @@ import {
   refusalView,
   repairQuestion,
   runView,
-  stepsSection,
+  stepsSections,
   successOutcome,
 } from './repairView';
 import { type Survey, withSurvey } from './surveyNodes';
@@ -108,7 +108,7 @@ async function offer(survey: Survey, chosen: ChosenRun): Promise<RepairChange> {
     plannedAt,
     question,
     confirmLabel,
-    consequences: [...sections, stepsSection(run)],
+    consequences: [...sections, ...stepsSections(run)],
     effects: [
       ...(freeing?.effects ?? []),
       ...run.steps.map(({ step }) => ({ action: step.kind, host: step.node.host })),

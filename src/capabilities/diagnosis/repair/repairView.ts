@@ -155,7 +155,7 @@ function competingSection(diagnosis: Diagnosis): ReportSection {
 }
 
 export function isUndo({ steps }: RepairRun): boolean {
-  return steps.every(({ part }) => part === 'undo');
+  return steps.length > 0 && steps.every(({ part }) => part === 'undo');
 }
 
 export function repairQuestion({ run }: ChosenRun): string {
@@ -256,7 +256,7 @@ export function planSections(survey: Survey, chosen: ChosenRun): readonly Report
       ),
     !isReversible && !isUndo(run) && l10n.t('--undo cannot take this back.'),
     l10n.t('After an interruption, the same command continues.'),
-    !isUndo(run) && keptFilesText(plan),
+    !isUndo(run) && steps.length > 0 && keptFilesText(plan),
     plan.kept &&
       isNew &&
       withMembers(survey.machines).some(({ node }) => node.system === 'systemd') &&
@@ -321,7 +321,7 @@ export function planView(plan: ReportView, run: RepairRun, confirmLabel: string)
   if (!run.isNew && run.steps.some(({ part }) => part === 'reversible')) {
     verdictActions.push({ id: 'undo', label: `${l10n.t('Undo Repair')}…` });
   }
-  return { ...plan, verdictActions, sections: [...plan.sections, stepsSection(run)], actions: planActions() };
+  return { ...plan, verdictActions, sections: [...plan.sections, ...stepsSections(run)], actions: planActions() };
 }
 
 /** Returns the progress or the outcome of a run. @param plan As for {@link planView}. */
@@ -330,7 +330,7 @@ export function runView(
   run: RepairRun,
   { progress, isStopping, outcome }: ChangeRun<RepairProgress>,
 ): ChangeView {
-  const sections = [stepsSection(run, progress), ...plan.sections];
+  const sections = [...stepsSections(run, progress), ...plan.sections];
   if (outcome) {
     const { level, sentence, note: detail = '' } = outcome;
     const verdict = goodIfSeen(level === 'good', { sentence, detail }, { level: 'bad', sentence, detail });
@@ -366,15 +366,17 @@ function joinSteps(steps: readonly PlannedStep[]) {
   return rows;
 }
 
-export function stepsSection({ steps, plan }: RepairRun, progress?: RepairProgress): ReportSection {
-  return {
+/** Returns no section for a repair that only calls etcd. */
+export function stepsSections({ steps, plan }: RepairRun, progress?: RepairProgress): readonly ReportSection[] {
+  const section = {
     title: plan.kind === 'space' ? l10n.t('Steps on the Nodes') : l10n.t('Steps'),
     steps: joinSteps(steps).map(({ title, hosts, first }) => ({
       state: decideStepState(first, hosts.length, progress),
       title: [l10n.t('{0} (on {1})', title, listed([...new Set(hosts)]))],
       detail: [],
     })),
-  };
+  } satisfies ReportSection;
+  return steps.length > 0 ? [section] : [];
 }
 
 function decideStepState(first: number, hostCount: number, progress: RepairProgress | undefined): ReportStep['state'] {
@@ -416,7 +418,7 @@ export function successOutcome(run: RepairRun): ChangeOutcome {
   const hasKubectl = plan.verification.some(({ kind }) => kind === 'awaitKubectl');
   const notes: Lines = [
     ...listRemainingWork(run),
-    keptFilesText(plan),
+    run.steps.length > 0 && keptFilesText(plan),
     plan.gone.length > 0 && goneWarning(plan),
     plan.gone.length > 0 &&
       hasKubectl &&
@@ -424,11 +426,18 @@ export function successOutcome(run: RepairRun): ChangeOutcome {
   ];
   return {
     level: 'good',
-    sentence: hasKubectl
-      ? l10n.t('Repaired: the members agree, a write succeeds, and kubectl works.')
-      : l10n.t('Repaired: the members agree, and a write succeeds.'),
+    sentence: describeProof(plan, hasKubectl),
     note: ['', ...notes.filter(Boolean)].join('\n  '),
   };
+}
+
+function describeProof({ verification }: RepairPlan, hasKubectl: boolean): string {
+  if (!verification.some(({ kind }) => kind === 'requireAgreement')) {
+    return l10n.t('Repaired: a write succeeds. The data of the members was not compared.');
+  }
+  return hasKubectl
+    ? l10n.t('Repaired: the members agree, a write succeeds, and kubectl works.')
+    : l10n.t('Repaired: the members agree, and a write succeeds.');
 }
 
 export function failureOutcome(run: RepairRun, { index, output = '', error }: RepairFailure): ChangeOutcome {

@@ -98,7 +98,9 @@ export const answeredAlarms: Rule = ({ members }) => {
     members.flatMap(({ answer }) => (answer?.alarms.includes(alarm) ? answer.evidence : []));
   const [corrupt, full] = [linesAbout('CORRUPT'), linesAbout('NOSPACE')];
   const hasRoom = (member: Member) => {
-    const configured = Number(flagOf(member, 'quota-backend-bytes')) || (member.node && defaultQuota);
+    // k0s writes the flags of etcd to no file.
+    const flag = flagOf(member, 'quota-backend-bytes') ?? member.node?.processFlags?.get('quota-backend-bytes');
+    const configured = Number(flag) || (member.node && defaultQuota);
     const quota = member.answer?.quotaBytes ?? configured;
     return member.answer && quota && member.answer.databaseBytes / quota < maxShareWithRoom;
   };

@@ -26,6 +26,14 @@ function etcdctlAt(endpoints: readonly string[]): string {
 /** Returns a command that prints one number of `-w fields` for each member. */
 const pickField = (name: string) => `sed -n 's/^"${name}" : //p'`;
 
+/** Returns the command that checks which member answers. @param id In hexadecimal digits. */
+function requireMember(endpoints: readonly string[], id: string): string {
+  return check(
+    `[ "$(${etcdctlAt(endpoints)} endpoint status -w fields | ${pickField('MemberID')})" = ${BigInt(`0x${id}`)} ]`,
+    'The expected member does not answer here. Check that this is its node.',
+  );
+}
+
 /** Sets `$row` to the line of a member in the list, which is empty if there is none. */
 function findRow({
   node,
@@ -195,7 +203,8 @@ export const commonDriver = {
       patience.start,
     );
   },
-  freeSpace: ({ through }) => [
+  freeSpace: ({ through, id }) => [
+    ...(id === undefined ? [] : [requireMember(through, id)]),
     `revision=$(${etcdctlAt(through.slice(0, 1))} endpoint status -w fields | ${pickField('Revision')})`,
     `${etcdctlAt(through.slice(0, 1))} compact --physical --command-timeout=10m "$revision" 2>&1 | grep -E 'compacted revision|been compacted'`,
     ...through.map(endpoint => `${etcdctlAt([endpoint])} defrag --command-timeout=10m`),

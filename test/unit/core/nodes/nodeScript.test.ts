@@ -27,7 +27,7 @@ function allSteps(system: NodeSetup['system'], text = 'a'): readonly NodeStep[] 
     { kind: 'issueCertificate', node, role: 'peer' },
     { kind: 'changeAddress', node, from: '10.0.0.1' },
     { kind: 'updateMember', node, through },
-    { kind: 'freeSpace', node, through },
+    { kind: 'freeSpace', node, through, id: 'a1' },
     { kind: 'parkCopy', node, fileName: text },
   ];
 }
