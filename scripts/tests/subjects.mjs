@@ -17,7 +17,7 @@ const subjects = {
   },
   connections: {
     quick: 'connectionManager',
-    also: ['core/etcd', 'sources', 'kine', 'mainTasks', 'reload', 'tunnelJourney', 'workspaceFolder'],
+    also: ['core/etcd', 'sources', 'kine', 'mainTasks', 'reload', 'severalHosts', 'tunnelJourney', 'workspaceFolder'],
   },
   diagnosis: { quick: 'remedies', also: ['core/nodes', 'repair'] },
   encryption: {

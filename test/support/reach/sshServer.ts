@@ -35,23 +35,12 @@ export interface SshServer {
 
 /** @throws {UnavailableError} */
 export async function startSshServer(): Promise<SshServer> {
-  const packages = ['openssh-server', 'openssh-client', 'libwrap0', 'libnss-wrapper'];
-  const [server = '', client = '', ...libraries] = await debianFolders('bookworm', packages);
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-sshd-'));
   const at = (...names: string[]) => join(folder, ...names);
   // As root, sshd would require a user and a folder of the system.
   const { uid, gid } = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : userOfProcess();
   await chmod(folder, 0o755);
-  await Promise.all(['bin', 'lib', 'home/bin'].map(name => mkdir(at(name), { recursive: true })));
-  // That user cannot read the cache.
-  await copyFile(join(server, 'usr/sbin/sshd'), at('sshd'));
-  // For a jump host, ssh starts itself, and would expand the % in the path of the cache.
-  await copyFile(join(client, 'usr/bin/ssh'), at('ssh'));
-  for (const library of libraries) {
-    for (const name of (await readdir(library, { recursive: true })).filter(file => /\.so(\.0)?$/.test(file))) {
-      await copyFile(join(library, name), at('lib', basename(name)));
-    }
-  }
+  const keygen = await installOpenSsh(folder);
   const [port, closedPort] = await freePorts(2);
   let daemon: ChildProcess | undefined;
   const start = async () => {
@@ -93,7 +82,7 @@ export async function startSshServer(): Promise<SshServer> {
   try {
     const keys = { host: '', user: '', other: '', limited: '', locked: sshPassphrase };
     for (const [name, phrase] of Object.entries(keys)) {
-      await run(join(client, 'usr/bin/ssh-keygen'), ['-q', '-t', 'ed25519', '-a', '1', '-N', phrase, '-f', at(name)]);
+      await run(keygen, ['-q', '-t', 'ed25519', '-a', '1', '-N', phrase, '-f', at(name)]);
     }
     await chown(at('host'), uid, gid);
     const publicKey = (name: string) => readFile(at(`${name}.pub`), 'utf8');
@@ -144,6 +133,24 @@ export async function startSshServer(): Promise<SshServer> {
     restart: () => kill().then(start),
     stop,
   };
+}
+
+/** Copies `sshd`, `ssh` and `lib` to a folder. Returns the path of ssh-keygen. @throws {UnavailableError} */
+export async function installOpenSsh(folder: string): Promise<string> {
+  const packages = ['openssh-server', 'openssh-client', 'libwrap0', 'libnss-wrapper'];
+  const [server = '', client = '', ...libraries] = await debianFolders('bookworm', packages);
+  const at = (...names: string[]) => join(folder, ...names);
+  await Promise.all(['bin', 'lib', 'home/bin'].map(name => mkdir(at(name), { recursive: true })));
+  // The user of sshd cannot read the cache.
+  await copyFile(join(server, 'usr/sbin/sshd'), at('sshd'));
+  // For a jump host, ssh starts itself, and would expand the % in the path of the cache.
+  await copyFile(join(client, 'usr/bin/ssh'), at('ssh'));
+  for (const library of libraries) {
+    for (const name of (await readdir(library, { recursive: true })).filter(file => /\.so(\.0)?$/.test(file))) {
+      await copyFile(join(library, name), at('lib', basename(name)));
+    }
+  }
+  return join(client, 'usr/bin/ssh-keygen');
 }
 
 function userOfProcess() {
