@@ -13,7 +13,7 @@ import type {
   MemberFinding,
 } from '../../../core/health/healthReport';
 import { needsOwnHost } from '../../../core/health/members/ownNodes';
-import { wayText } from '../../../report/connectionConfiguration';
+import { sshHosts, wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -168,6 +168,8 @@ export function byName(a: { readonly name: string }, b: { readonly name: string 
 function clusterOf(result: HealthResult): Cluster {
   const { configuration, facts } = result;
   const leader = facts.leader?.toString(16);
+  // With several hosts, the commands begin with ssh.
+  const runsHere = wayText(configuration) === undefined || sshHosts(configuration).length > 1;
   const reached = facts.members.flatMap(({ endpoint }) => endpoint ?? []);
   const own = facts.configuredEndpoints.filter(endpoint => reached.includes(endpoint));
   // A command for the whole cluster needs an endpoint that responds, even if it is not one of the connection.
@@ -188,7 +190,7 @@ function clusterOf(result: HealthResult): Cluster {
     statusOf: id => result.report.checks.find(check => check.id === id)?.status ?? 'unknown',
     hasKubernetes: storesKubernetes(result),
     asksForPassword: configuration.username !== undefined,
-    isForPowerShell: usesPowerShell() && wayText(configuration) === undefined,
+    isForPowerShell: usesPowerShell() && runsHere,
     ...(leader !== undefined && { leader }),
   };
 }
