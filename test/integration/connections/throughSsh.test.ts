@@ -164,7 +164,7 @@ describe('a cluster behind ssh', function () {
     const other = etcd.endpoints[1] ?? '';
     await store.memberAccess.status(other, patient);
     assert.ok(sshd.clients().some(({ command }) => command.includes(`[127.0.0.1]:${etcd.members[1]?.port} `)));
-    assert.equal(await failureOf(open({ endpoints: [local] })), 'tls.wrongHost undefined');
+    assert.equal(await failureOf(open({ endpoints: [local] })), 'tls.wrongHost');
   });
 
   it('is reached through an account that can only forward', async () => {
