@@ -5,6 +5,10 @@
 
 import { BlockList, isIP } from 'node:net';
 import type { CertificateFields, GeneralNames } from './certificateFields';
+import { findUriHost, isValidDomain } from './requireWellFormed';
+
+/** Of names with constraints, for one certificate. Go had the same limit until 1.25. */
+const maxComparisons = 250_000;
 
 /** Returns true if a certificate with these subject alternative names is valid for a host name or an IP address. */
 export function isValidForHost({ domains, addresses }: GeneralNames, host: string): boolean {
@@ -16,7 +20,7 @@ export function isValidForHost({ domains, addresses }: GeneralNames, host: strin
   for (const address of addresses) {
     if (address.length === 4) {
       list.addAddress(address.join('.'), 'ipv4');
-    } else if (address.length === 16) {
+    } else {
       list.addAddress(address.toString('hex').replace(/.{4}(?=.)/g, '$&:'), 'ipv6');
     }
   }
@@ -37,19 +41,41 @@ function matchesDomain(pattern: string, host: string): boolean {
  */
 export function arePermitted(names: GeneralNames, authority: CertificateFields): boolean {
   const { permittedNames: permitted, excludedNames: excluded } = authority;
-  if (names.hasEmail && (permitted.hasEmail || excluded.hasEmail)) {
+  const constraints = countNames(permitted) + countNames(excluded);
+  if (constraints === 0) {
+    return true;
+  }
+  if (constraints * countNames(names) > maxComparisons || !areComparable(names)) {
     return false;
   }
-  if (names.hasUri && (permitted.hasUri || excluded.hasUri)) {
-    return false;
+  for (const kind of ['emails', 'uris'] as const) {
+    if (names[kind].length > 0 && permitted[kind].length + excluded[kind].length > 0) {
+      return false;
+    }
   }
+  const permittedDomains = permitted.domains.map(lowerAscii);
+  const excludedDomains = excluded.domains.map(lowerAscii);
   const isPermittedDomain = (name: string) =>
-    (permitted.domains.length === 0 || permitted.domains.some(domain => isInDomain(name, lowerAscii(domain)))) &&
-    !excluded.domains.some(domain => canBeInDomain(name, lowerAscii(domain)));
+    (permittedDomains.length === 0 || permittedDomains.some(domain => isInDomain(name, domain))) &&
+    !excludedDomains.some(domain => canBeInDomain(name, domain));
   const isPermittedAddress = (address: Buffer) =>
     (permitted.addresses.length === 0 || permitted.addresses.some(range => isInRange(address, range))) &&
     !excluded.addresses.some(range => isInRange(address, range));
   return names.domains.map(lowerAscii).every(isPermittedDomain) && names.addresses.every(isPermittedAddress);
+}
+
+function countNames({ domains, addresses, emails, uris }: GeneralNames): number {
+  return domains.length + addresses.length + emails.length + uris.length;
+}
+
+/** A malformed name, such as one with a final dot, would pass for a name of a different domain. */
+function areComparable({ domains, emails, uris }: GeneralNames): boolean {
+  const hosts = uris.map(uri => findUriHost(uri).replace(/:\d*$/, ''));
+  return (
+    domains.every(isValidDomain) &&
+    emails.every(email => isValidDomain(/^[!-?A-~]+@([^@]+)$/.exec(email)?.[1] ?? '.')) &&
+    hosts.every(host => host !== '' && isIP(host) === 0 && !host.startsWith('[') && isValidDomain(host))
+  );
 }
 
 /** A domain that begins with a dot stands only for its subdomains, and an empty one for all names. */
@@ -57,9 +83,9 @@ function isInDomain(name: string, domain: string): boolean {
   return domain === '' || name === domain || name.endsWith(domain.startsWith('.') ? domain : `.${domain}`);
 }
 
-/** A wildcard also covers an excluded host beside it. A name with a final dot would pass for one of a different domain. */
+/** A wildcard also covers an excluded host beside it. */
 function canBeInDomain(name: string, domain: string): boolean {
-  return isInDomain(name, domain) || name === `*${withoutFirstLabel(domain)}` || name.endsWith('.');
+  return isInDomain(name, domain) || name === `*${withoutFirstLabel(domain)}`;
 }
 
 function isInRange(address: Buffer, range: Buffer): boolean {

@@ -11,6 +11,12 @@ export const derTags = {
   bitString: 0x03,
   octetString: 0x04,
   objectIdentifier: 0x06,
+  utf8String: 0x0c,
+  numericString: 0x12,
+  printableString: 0x13,
+  teletexString: 0x14,
+  ia5String: 0x16,
+  bmpString: 0x1e,
   sequence: 0x30,
 } as const;
 
@@ -33,6 +39,9 @@ export function readElements(bytes: Buffer): readonly DerElement[] {
     }
     const start = at + 2 + lengthBytes;
     const end = start + (lengthBytes === 0 ? first : bytes.readUIntBE(at + 2, lengthBytes));
+    if (lengthBytes > 0 && (end - start < 0x80 || bytes.readUInt8(at + 2) === 0)) {
+      throw new RangeError('The length of an element is not in its shortest form.');
+    }
     if (end > bytes.length) {
       throw new RangeError('An element is incomplete.');
     }

@@ -60,19 +60,29 @@ const knownCurves: readonly unknown[] = ['secp224r1', 'prime256v1', 'secp384r1',
  */
 export function findDistrust(sent: readonly X509Certificate[], expected: ExpectedServer): EtcdscopeError | undefined {
   const { endpoint } = expected;
-  const [server, ...others] = sent.map(readIfWellFormed);
-  if (!server) {
-    return new EtcdscopeError('tls.invalidCertificate', { endpoint, reason: 'malformed' });
+  const certificates = sent.map(readIfWellFormed);
+  const [server, ...intermediates] = certificates.filter(certificate => certificate !== undefined);
+  if (!server || certificates.includes(undefined)) {
+    const malformed = sent[certificates.indexOf(undefined)];
+    return new EtcdscopeError('tls.invalidCertificate', {
+      endpoint,
+      reason: 'malformed',
+      ...(malformed && toFacts(malformed)),
+    });
   }
   const authorities = new Authorities(expected.ca);
   let firstProblem: EtcdscopeError | undefined;
-  const intermediates = others.filter(other => other !== undefined);
   for (const chain of findChains(server, intermediates, authorities)) {
     const problem = findChainProblem(chain, endpoint);
     if (!problem) {
       return findServerProblem(server, expected);
     }
     firstProblem ??= problem;
+  }
+  const belowMalformed = [server, ...intermediates].find(({ issuer }) => authorities.hasMalformed(issuer));
+  if (!firstProblem && belowMalformed) {
+    const subject = describeCertificate(belowMalformed.x509).issuer;
+    return new EtcdscopeError('tls.invalidCertificate', { endpoint, reason: 'malformed', subject });
   }
   return firstProblem ?? explainUnknownAuthority(server, authorities, expected);
 }
@@ -96,6 +106,11 @@ class Authorities {
 
   contains({ x509: { raw } }: Certificate): boolean {
     return this.all.some(der => der.equals(raw));
+  }
+
+  /** Returns true if a certificate with this name is among them, but cannot be used. */
+  hasMalformed(name: Buffer): boolean {
+    return name.length > 0 && this.all.some(der => der.includes(name) && parseAuthority(der).length === 0);
   }
 
   withSubject(subject: Buffer): readonly Certificate[] {

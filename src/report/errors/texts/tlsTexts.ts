@@ -171,7 +171,10 @@ function explainInvalidCertificate({
   }
   const name = fact('subject') ?? '';
   const flaws: Readonly<Record<CertificateFlaw, string>> = {
-    malformed: l10n.t('The server certificate is malformed. Issue it again.'),
+    malformed: l10n.t(
+      "The certificate '{name}' is malformed: a field or an extension violates RFC 5280. Issue it again.",
+      { name },
+    ),
     negativeSerial: l10n.t(
       "The certificate '{name}' is invalid, because its serial number is negative. Issue it again.",
       { name },
