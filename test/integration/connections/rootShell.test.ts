@@ -87,16 +87,21 @@ describe('the password for sudo', () => {
     assert.equal(await run('node', known()), 'ran');
   });
 
-  it('reaches no shell if sudo stops waiting for it', async () => {
-    await placeSudo('printf %s "$4" >&2; shift 4; sleep 1; exec "$@"');
+  it('is not sent to a wrapper that prints the arguments of sudo', async () => {
+    await placeSudo('echo "audit: sudo $*" >&2; shift 4; timeout 1 cat >&2; exec "$@"');
     assert.equal(await run('node', known()), 'ran');
-    await placeSudo('printf %s "$4" >&2; exit 1');
+  });
+
+  it('reaches no shell if sudo stops waiting for it', async () => {
+    await placeSudo('printf "$4" >&2; shift 4; sleep 1; exec "$@"');
+    assert.equal(await run('node', known()), 'ran');
+    await placeSudo('printf "$4" >&2; exit 1');
     assert.equal(await run('node', known()), 'otherQuestion');
   });
 
   it('does not answer a second question, and does not hide the failure of a script', async () => {
     await rejectsWith(run('node', known(), 'exit 1'), 'connection.tunnelDown');
-    await placeSudo('printf %s "$4" >&2; read -r password; printf %s "$4" >&2; read -r code; echo "$code" >&2');
+    await placeSudo('printf "$4" >&2; read -r password; printf "$4" >&2; read -r code; echo "$code" >&2');
     assert.equal(await run('node', known()), 'otherQuestion');
   });
 
