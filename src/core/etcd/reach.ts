@@ -11,7 +11,7 @@ import { type ErrorFacts, EtcdscopeError, isEtcdscopeError, throwIfAborted } fro
 import { onAbort } from '../base/onAbort';
 import { isApiServer, type ReachOptions } from './apiServer';
 import { findClientFlaws } from './tls/clientFlaws';
-import { checkServer, connectUnverified, loadSecureContext } from './tls/connectTls';
+import { checkServer, connectUnverified } from './tls/connectTls';
 import type { TlsMaterial } from './tlsMaterial';
 import { addressOf, type Target } from './transport';
 
@@ -237,10 +237,6 @@ function alertProblem(
 
 /** Connects, sends the preface, and waits for the first bytes. A failed connection is an answer too. The socket is closed when this resolves. */
 function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptions): Promise<Answer> {
-  if (tls) {
-    // This comes before the timer, so that our own work is not taken for silence of the server.
-    loadSecureContext(tls);
-  }
   return new Promise(resolve => {
     let stage: Stage = 'tcp';
     let secure: TLSSocket | undefined;

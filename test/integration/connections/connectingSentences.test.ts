@@ -24,7 +24,7 @@ const mistakes: readonly Mistake[] = [
     server: { tls: 'server' },
     tls: ({ otherCa }) => ({ ca: otherCa }),
     sentence:
-      /^The server certificate of 'lab' .* 'etcdscope test CA', which is not in \/pki\/ca\.crt\..* choose the CA/,
+      /^The certificate chain of 'lab' .* 'etcdscope test CA', which is not in \/pki\/ca\.crt\..* choose the CA/,
   },
   {
     title: 'an expired server certificate',

@@ -47,16 +47,15 @@ export function createHandshakeOptions(library: 'OpenSSL' | 'BoringSSL'): Secure
 
 const secureContexts = new WeakMap<TlsMaterial, SecureContext>();
 
-/** Parses each TLS material once, because a large CA file blocks the process for about 100 ms. */
-export function loadSecureContext(tls: TlsMaterial): SecureContext {
+function loadSecureContext(tls: TlsMaterial): SecureContext {
   const context =
     secureContexts.get(tls) ??
     createSecureContext({
       ...createHandshakeOptions(process.versions.electron ? 'BoringSSL' : 'OpenSSL'),
       cert: tls.certificate,
       key: tls.key,
-      // The library uses these only to complete the chain of the client certificate.
-      ca: tls.ca && !tls.isSystemCa ? tls.ca : [],
+      // OpenSSL would complete the chain of the client certificate from these, which neither Go nor BoringSSL does.
+      ca: [],
     });
   secureContexts.set(tls, context);
   return context;
@@ -72,7 +71,7 @@ export function connectUnverified({ target, tls, protocol, socket }: TlsConnecti
     ALPNProtocols: protocol && [protocol],
     secureContext: loadSecureContext(tls),
     // Node ignores this beside a context. It makes VS Code add no authorities (microsoft/vscode-proxy-agent, patchTlsConnect).
-    ca: tls.ca ?? [],
+    ca: [],
     // `findDistrust` replaces the verdict of the library.
     rejectUnauthorized: false,
   });

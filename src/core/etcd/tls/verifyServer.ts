@@ -84,7 +84,7 @@ export function findDistrust(sent: readonly X509Certificate[], expected: Expecte
     const subject = describeCertificate(belowMalformed.x509).issuer;
     return new EtcdscopeError('tls.invalidCertificate', { endpoint, reason: 'malformed', subject });
   }
-  return firstProblem ?? explainUnknownAuthority(server, authorities, expected);
+  return firstProblem ?? explainUnknownAuthority(server, intermediates, authorities, expected);
 }
 
 function readIfWellFormed(x509: X509Certificate): Certificate | undefined {
@@ -266,18 +266,32 @@ function findServerProblem(server: Certificate, { endpoint, host }: ExpectedServ
 
 function explainUnknownAuthority(
   server: Certificate,
+  intermediates: readonly Certificate[],
   authorities: Authorities,
   { endpoint, ca, isSystemCa }: ExpectedServer,
 ): EtcdscopeError {
-  const { subject, issuer } = describeCertificate(server.x509);
+  const top = findTop(server, intermediates);
+  const { subject } = describeCertificate(server.x509);
+  const { issuer } = describeCertificate(top.x509);
   let reason = 'unknownIssuer';
   if (server.issuer.equals(server.subject) && hasValidSignature(server.x509, server.x509)) {
     reason = 'selfSigned';
-  } else if (authorities.withSubject(server.issuer).length > 0) {
+  } else if (authorities.withSubject(top.issuer).length > 0) {
     reason = 'sameName';
   }
   const field = ca && !isSystemCa ? 'ca' : undefined;
   return new EtcdscopeError('tls.unknownAuthority', { endpoint, reason, subject, issuer, field });
+}
+
+/** Follows the names up the chain that the server has sent. What is missing is the issuer of its last certificate. */
+function findTop(certificate: Certificate, sent: readonly Certificate[]): Certificate {
+  const issuer = sent.find(({ subject }) => subject.equals(certificate.issuer));
+  return issuer
+    ? findTop(
+        issuer,
+        sent.filter(other => other !== issuer),
+      )
+    : certificate;
 }
 
 /** A date that cannot be read fails both of these checks. */

@@ -131,7 +131,7 @@ function explainUnknownAuthority({ cluster, caFile, fact }: ErrorSubject<'field'
   }
   if (file === undefined) {
     return sentences(
-      l10n.t("The server certificate of {cluster} is signed by '{issuer}', which this machine does not trust.", {
+      l10n.t("The certificate chain of {cluster} is signed by '{issuer}', which this machine does not trust.", {
         cluster,
         issuer,
       }),
@@ -141,7 +141,7 @@ function explainUnknownAuthority({ cluster, caFile, fact }: ErrorSubject<'field'
   if (fact('reason') === 'sameName') {
     return sentences(
       l10n.t(
-        "The server certificate of {cluster} is signed by '{issuer}'. The CA in {file} has the same name, but a different key.",
+        "The certificate chain of {cluster} is signed by '{issuer}'. The CA in {file} has the same name, but a different key.",
         { file, cluster, issuer },
       ),
       l10n.t('It belongs to a different cluster, or the CA was replaced.'),
@@ -149,7 +149,7 @@ function explainUnknownAuthority({ cluster, caFile, fact }: ErrorSubject<'field'
     );
   }
   return sentences(
-    l10n.t("The server certificate of {cluster} is signed by '{issuer}', which is not in {file}.", {
+    l10n.t("The certificate chain of {cluster} is signed by '{issuer}', which is not in {file}.", {
       cluster,
       issuer,
       file,

@@ -115,7 +115,7 @@ export const serverCases: readonly (readonly [title: string, chain: () => Server
       const { root, middle, leaf } = threeLevels();
       return { sent: [leaf, middle, root], trusted: [authority('sibling', {}, root)] };
     },
-    fails(/signed by 'middle', which is not in \S*ca\.crt/),
+    fails(/signed by 'root', which is not in \S*ca\.crt/),
   ],
   [
     'a chain in the wrong order, with a stranger in it',
@@ -155,6 +155,11 @@ export const serverCases: readonly (readonly [title: string, chain: () => Server
     'the CA of a different cluster, with the same name',
     () => ({ ...direct({}), trusted: [authority('root')] }),
     fails(/same name.*different key/),
+  ],
+  [
+    'a root with the same name and a new key, above an intermediate CA',
+    () => ({ ...throughMiddle({}), trusted: [authority('root')] }),
+    fails(/signed by 'root'.*same name.*different key/),
   ],
   [
     'an expired certificate of an unknown CA',
@@ -255,6 +260,30 @@ export const serverCases: readonly (readonly [title: string, chain: () => Server
     'a name that the root excludes',
     () => direct({}, { extensions: [nameConstraints('excluded', 'localhost')] }),
     fails(/name constraints of .*'root'/),
+  ],
+
+  [
+    'an excluded name with a final dot',
+    () => throughMiddle({ extensions: [nameConstraints('excluded', 'localhost.')] }),
+    fails(/'middle' is malformed/),
+  ],
+  [
+    'a root with an excluded name that has an empty label',
+    () => direct({}, { extensions: [nameConstraints('excluded', 'a..test')] }),
+    fails(/'root' is malformed/),
+  ],
+  [
+    'a name with an empty label below name constraints',
+    () => direct({ hosts: ['127.0.0.1', 'a..corp.test'] }, { extensions: [nameConstraints('permitted', 'corp.test')] }),
+    fails(/name constraints/),
+  ],
+  [
+    'a CA flag that is not in DER',
+    () => {
+      const flag = extension('2.5.29.19', derSequence(Buffer.from([0x01, 0x01, 0x01])), true);
+      return throughMiddle({ basicConstraints: undefined, extensions: [flag] });
+    },
+    fails(/'middle' is malformed/),
   ],
 
   ['a DNS name', () => direct({ hosts: ['localhost'] }, {}, 'localhost'), connects],

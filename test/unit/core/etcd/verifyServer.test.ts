@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
+import { rootCertificates } from 'node:tls';
+import { readCertificateFields } from '../../../../src/core/etcd/tls/certificateFields';
 import { findDistrust } from '../../../../src/core/etcd/tls/verifyServer';
 import { joinCertificates, serverCases } from '../../../integration/connections/likeEtcdctl/serverCertificates';
 import {
@@ -59,6 +61,19 @@ describe('findDistrust', () => {
     const extensions = [nameConstraints('excluded', 'etcd.corp.test')];
     const ca = issueCertificate({ ...authorityShape, commonName: 'constrained', extensions });
     assert.equal(judge({ hosts: ['*.corp.test'] }, 'etcd.corp.test', ca)?.facts.reason, 'nameConstraints');
+  });
+
+  it('refuses to compare thousands of names with thousands of constraints', () => {
+    const numbered = (prefix: string) => Array.from({ length: 3000 }, (_, number) => `${prefix}${number}.test`);
+    const extensions = [nameConstraints('excluded', ...numbered('excluded'))];
+    const ca = issueCertificate({ ...authorityShape, commonName: 'constrained', extensions });
+    assert.equal(judge({ hosts: numbered('host') }, 'host1.test', ca)?.facts.reason, 'nameConstraints');
+  });
+
+  it('can read each authority that comes with Node', () => {
+    for (const pem of rootCertificates) {
+      readCertificateFields(new X509Certificate(pem).raw);
+    }
   });
 
   it('rejects a negative serial number', () => {
