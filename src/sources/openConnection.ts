@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '../capabilities/source';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
-import { readTextFile } from '../core/base/textFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import { collectMembers } from '../core/health/members/collectMembers';
 import { type ClusterCondition, conditionOf } from '../core/health/members/quorum';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
+import { readPemFile } from './readPemFile';
 import type { RemoteAccess, RemoteTools } from './tunnels/openRemote';
 
 export interface SecretRequest {
@@ -207,17 +207,15 @@ function findTlsFile(tls: ConnectionConfiguration['tls'], field: unknown): strin
  * Maximum size in bytes. All public certificate authorities together are about 250 KB of PEM, so a larger file was
  * chosen by mistake.
  */
-const maxPemBytes = 4 * 1024 * 1024;
-
 /**
  * Reads the PEM files of a configuration. They are read for each connection, so that a renewed certificate is used the
- * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readTextFile} does.
+ * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readPemFile} does.
  */
 export async function readTlsFiles(tls: ConnectionConfiguration['tls']): Promise<TlsOptions | undefined> {
   if (tls === undefined) {
     return undefined;
   }
-  const read = (path: string | undefined) => (path === undefined ? undefined : readTextFile(path, maxPemBytes));
+  const read = (path: string | undefined) => (path === undefined ? undefined : readPemFile(path));
   const [ca, certificate, key] = await Promise.all([read(tls.caFile), read(tls.certificateFile), read(tls.keyFile)]);
   return {
     ...(ca && { ca }),

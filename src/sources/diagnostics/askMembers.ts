@@ -3,7 +3,6 @@
 import { getOrCreate } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { fullPath } from '../../core/base/regularFile';
-import { readTextFile } from '../../core/base/textFile';
 import { parseInitialCluster } from '../../core/diagnosis/knownMember';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
@@ -15,7 +14,8 @@ import { type Distribution, distributions } from '../../core/nodes/distributions
 import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { ProbeOptions } from '../nodes/runProbe';
-import { maxPemBytes, readOnHost } from '../tunnels/nodeFinder';
+import { readPemFile } from '../readPemFile';
+import { readOnHost } from '../tunnels/nodeFinder';
 import { tunnelsOf } from '../tunnels/openRemote';
 
 /** What the user has given to sign in with. The files are on this machine. */
@@ -136,7 +136,7 @@ async function readTls({ host, profile }: MemberRoute, { login, programs, signal
   );
   const paths = wanted.map(([, path = '']) => path);
   const contents = await (given || host === undefined
-    ? Promise.all(paths.map(path => readTextFile(fullPath(path), maxPemBytes)))
+    ? Promise.all(paths.map(path => readPemFile(fullPath(path))))
     : readOnHost(host, paths, programs, signal));
   return {
     ...Object.fromEntries(wanted.map(([name], index) => [name, contents[index]])),

@@ -158,6 +158,23 @@ describe('Certificates, compared with etcdctl', () => {
         return compare({ certificate: joinCertificates([own, middle]), key: own.key }, connects);
       });
       it('one without its intermediate CA', () => compare(client({}, middle), fails(/'middle'.*intermediate/)));
+      it('one whose intermediate CA is only in the CA file', async () => {
+        const own = client({}, middle);
+        const ca = await save('both.crt', `${etcd.certificates?.ca}${middle.certificate}`);
+        await compareOptions([...(await clientOptions(own.certificate, own.key)), `--cacert=${ca}`], fails(/'middle'/));
+      });
+      it('one from the pipes of a shell', async () => {
+        const { certificate, key } = client();
+        const variables = { CA: etcd.certificates?.ca ?? '', CERTIFICATE: certificate, KEY: key };
+        const script = 'exec "$@" --cacert <(echo "$CA") --cert <(echo "$CERTIFICATE") --key <(echo "$KEY")';
+        const setup = {
+          args: [`--endpoints=${etcd.endpoints[0]}`],
+          variables,
+          launcher: ['bash', '-c', script, 'bash'],
+        };
+        // etcdctl reads the certificate and the key again for each handshake.
+        await compareWithEtcdctl(etcd.binaries, setup, lenient);
+      });
       it('one after its intermediate CA', () => {
         const own = client({}, middle);
         return compare({ certificate: joinCertificates([middle, own]), key: own.key }, fails(/must come first/));
