@@ -81,3 +81,8 @@ export function ownNodesAdvice(): string {
     'Each member listens only on its own node. Name all nodes: each with its own --ssh, or as the ssh hosts of the connection.',
   );
 }
+
+/** Returns what to do about an ssh host that leads to no member. */
+export function unusedHostAdvice(): string {
+  return l10n.t('All members answer without this ssh host. Check its name, or omit it.');
+}

@@ -118,6 +118,8 @@ export interface CheckMeasures {
     readonly endpoints: readonly string[];
     /** Set if a member has not joined yet. Its client URL is unknown, so it can be one of these. */
     readonly hasUnstarted?: true;
+    /** The ssh hosts that lead to no member, if there are any. The same addresses can be right on other hosts. */
+    readonly hosts?: readonly string[];
   };
   readonly learners: { readonly learners: number; readonly voters: number };
   readonly leaderAgreement: {

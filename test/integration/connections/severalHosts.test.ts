@@ -221,6 +221,12 @@ describe('several hosts of members that advertise their nodes @slow', function (
     assert.match(output, /All 3 voting members reachable/);
   });
 
+  it('advise no change of an endpoint because of a mistyped host', async () => {
+    const health = await etcdscope(['health', '--all', ...named, ...through('cp1', 'nowhere')]);
+    assert.match(health, /No member answers through ssh to nowhere.*Check its name/s);
+    assert.doesNotMatch(health, /Remove the endpoint/);
+  });
+
   it('show a node that is down', async () => {
     await nodes().powerOff('cp1');
     await eventually('a leader', () =>
@@ -231,5 +237,6 @@ describe('several hosts of members that advertise their nodes @slow', function (
     const output = await etcdscope(['members', ...named, ...throughAll]);
     assert.match(output, /2 of 3 voting members reachable; if one more fails/);
     assert.doesNotMatch(output, /^ +127\.0\.0\.1/m);
+    assert.match(await etcdscope(['members', ...named, ...through('cp2', 'cp3', 'nowhere')]), /via nowhere/);
   });
 });

@@ -1,13 +1,15 @@
 import * as l10n from '@vscode/l10n';
+import { parseRoute } from '../../../core/base/routeName';
 import { failedMemberStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, EndpointFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
+import { findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import { type DashboardView, type HistoryView, type MemberView, maxMembers } from '../../../report/membersView';
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
+import { unusedHostAdvice } from '../../../report/quorumText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
 import { localTime } from '../../history/timeSpanTexts';
@@ -153,9 +155,12 @@ function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context
 }
 
 /** Returns the row of an endpoint that remained after its member was replaced or removed. */
-function unusedView(endpoint: EndpointFacts, { members }: ClusterFacts, context: ViewContext): MemberView {
+function unusedView(endpoint: EndpointFacts, facts: ClusterFacts, context: ViewContext): MemberView {
   const view = endpointView(endpoint, 'warning', context);
-  const text = members.some(({ isStarted }) => !isStarted)
+  if (findUnusedHosts(facts).includes(parseRoute(endpoint.url).via ?? '')) {
+    return { ...view, notes: [...view.notes, { level: 'warning', text: unusedHostAdvice() }] };
+  }
+  const text = facts.members.some(({ isStarted }) => !isStarted)
     ? l10n.t(
         'This can be the endpoint of the member that was added and has not joined yet. Run {0}.',
         nameCommand('health'),

@@ -1,7 +1,12 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts } from '../healthFacts';
 import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
-import { unusedEndpoints as endpointsWithoutMember, hasSharedEndpoint, wasNotAsked } from '../members/quorum';
+import {
+  unusedEndpoints as endpointsWithoutMember,
+  findUnusedHosts,
+  hasSharedEndpoint,
+  wasNotAsked,
+} from '../members/quorum';
 import { movedPeerUrl, unreachedPeers } from '../members/unreachedPeers';
 import {
   type Check,
@@ -248,13 +253,18 @@ export const memberCount: Check<'memberCount'> = (facts, thresholds) => {
 export const unusedEndpoints: Check<'unusedEndpoints'> = facts => {
   const unused = endpointsWithoutMember(facts);
   const hasUnstarted = facts.members.some(({ isStarted }) => !isStarted);
+  const hosts = findUnusedHosts(facts);
   return unused.length === 0
     ? undefined
     : {
         id: 'unusedEndpoints',
         theme: 'availability',
         status: 'warning',
-        measured: { endpoints: unused.map(({ url }) => url), ...(hasUnstarted && { hasUnstarted }) },
+        measured: {
+          endpoints: unused.map(({ url }) => url),
+          ...(hasUnstarted && { hasUnstarted }),
+          ...(hosts.length > 0 && { hosts }),
+        },
         members: unused.map(endpoint => unmatched(endpoint, 'warning')),
       };
 };

@@ -9,7 +9,7 @@ export function needsOwnHost({ status }: Pick<MemberFacts, 'status'>): boolean {
 
 /**
  * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable member. A member gets
- * those of the host that has its name, or all if there is such a host for each missing member. That only explains silence: no call is ever
+ * those of the host that has its name or its address. One that listens only on its own node gets all, if each missing member can have one. That only explains silence: no call is ever
  * sent to a member because of it.
  * @param unmatched The endpoints of the connection that lead to no member.
  */
@@ -22,8 +22,8 @@ export function withSilentHosts(
   const missing = members.filter(({ isStarted, endpoint }) => isStarted && endpoint === undefined);
   const hasHostForEach = new Set(silent.map(findHost)).size >= missing.length;
   return members.map(member => {
-    const named = silent.filter(route => findHost(route)?.replace(/^.*@|:\d+$/g, '') === member.name);
-    const routes = named.length === 0 && hasHostForEach ? silent : named;
+    const named = silent.filter(route => isNodeOf(member, findHost(route) ?? ''));
+    const routes = named.length === 0 && hasHostForEach && needsOwnHost(member) ? silent : named;
     const problem = routes[0]?.answeredBy?.problem;
     if (!problem || !missing.includes(member)) {
       return member;
@@ -32,4 +32,10 @@ export function withSilentHosts(
       ? { ...member, endpoints: routes, status: { problem } }
       : { ...member, endpoints: [...member.endpoints, ...routes] };
   });
+}
+
+/** @param host As for ssh: `[user@]host[:port]`. */
+function isNodeOf({ name, peerUrls }: MemberFacts, host: string): boolean {
+  const node = host.replace(/^.*@|:\d+$/g, '');
+  return node === name || peerUrls.some(url => url.includes(`//${node}:`));
 }

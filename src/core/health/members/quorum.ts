@@ -1,4 +1,5 @@
 import { EtcdscopeError, isOutage } from '../../base/errors';
+import { parseRoute } from '../../base/routeName';
 import type { MemberStatus } from '../../etcd';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
 import { needsOwnHost } from './ownNodes';
@@ -69,6 +70,13 @@ export function unusedEndpoints({ memberList, members, unmatchedEndpoints }: Clu
   const isComplete =
     memberList.value && members.every(({ isStarted, endpoint }) => !isStarted || endpoint !== undefined);
   return isComplete ? unmatchedEndpoints : [];
+}
+
+/** Returns the ssh hosts of which every route is one of the {@link unusedEndpoints}. */
+export function findUnusedHosts(facts: ClusterFacts): readonly string[] {
+  const unused = new Set(unusedEndpoints(facts).map(({ url }) => url));
+  const used = new Set(facts.configuredEndpoints.filter(url => !unused.has(url)).map(url => parseRoute(url).via));
+  return [...new Set([...unused].flatMap(url => parseRoute(url).via ?? []))].filter(host => !used.has(host));
 }
 
 /** Returns the leader that most members report; if several are tied, the one with the highest term. */

@@ -3,7 +3,13 @@ import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
 import { proxyReadsText } from '../../../../report/intermediaryText';
 import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';
-import { forceNewClusterAdvice, onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../../report/quorumText';
+import {
+  forceNewClusterAdvice,
+  onlyEndpointAdvice,
+  ownNodesAdvice,
+  quorumText,
+  unusedHostAdvice,
+} from '../../../../report/quorumText';
 import { withoutPeriod } from '../../../../report/sentences';
 import type { Cluster, TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
@@ -218,26 +224,19 @@ export const availabilityTexts: TextsOf<
   },
   unusedEndpoints: {
     name: l10n.t('Endpoints of this connection'),
-    found: ({ endpoints }) =>
-      endpoints.length === 1
+    found: ({ endpoints, hosts }) => {
+      if (hosts) {
+        return l10n.t('No member answers through ssh to {hosts}', { hosts: nameText(hosts.join(', ')) });
+      }
+      return endpoints.length === 1
         ? l10n.t('This connection has an endpoint that no member uses: {endpoint}', { endpoint: endpoints[0] ?? '' })
-        : l10n.t('This connection has {count} endpoints that no member uses', { count: numberText(endpoints.length) }),
+        : l10n.t('This connection has {count} endpoints that no member uses', { count: numberText(endpoints.length) });
+    },
     said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
     why: l10n.t(
       'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed. If it gave no answer in time, check your network first.',
     ),
-    advice: ({ measured }) => ({
-      text: measured?.hasUnstarted
-        ? l10n.t(
-            'It can also be the endpoint of the member that was added and has not joined yet. Solve that first, and remove the endpoint only if this finding remains.',
-          )
-        : `${l10n.t(
-            'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
-          )} ${l10n.t(
-            'If its member was removed and is meant to return, keep the endpoint: empty its data directory, add it again with **Add Member…**, and start it with `--initial-cluster-state=existing`.',
-          )}`,
-      remedies: ['editConnection'],
-    }),
+    advice: ({ measured }) => ({ text: adviseOnUnusedEndpoints(measured), remedies: ['editConnection'] }),
   },
   learners: {
     name: l10n.t('Learners'),
@@ -415,4 +414,20 @@ function describeUnhealthyCount(unhealthy: number, members: number): string {
     default:
       return l10n.t('{count} of {members} members are unhealthy', numberTexts({ count: unhealthy, members }));
   }
+}
+
+function adviseOnUnusedEndpoints(measured: CheckMeasures['unusedEndpoints'] | undefined): string {
+  if (measured?.hasUnstarted) {
+    return l10n.t(
+      'It can also be the endpoint of the member that was added and has not joined yet. Solve that first, and remove the endpoint only if this finding remains.',
+    );
+  }
+  if (measured?.hosts) {
+    return unusedHostAdvice();
+  }
+  return `${l10n.t(
+    'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
+  )} ${l10n.t(
+    'If its member was removed and is meant to return, keep the endpoint: empty its data directory, add it again with **Add Member…**, and start it with `--initial-cluster-state=existing`.',
+  )}`;
 }
