@@ -26,7 +26,12 @@ export function terminalPodApprover(options: SourceOptions, terminal: Terminal, 
           `Only the nodes have the certificates of this etcd. To read them through ${pod}, add --create-pod. The Pod is deleted afterwards. Or use --ssh, or give copies with --cacert, --cert and --key.`,
         );
       }
-      return answer;
+      if (!answer) {
+        throw new UsageError(
+          'No Pod was created. Use --ssh, or give copies of the certificates with --cacert, --cert and --key.',
+        );
+      }
+      return true;
     },
   };
 }

@@ -1,4 +1,5 @@
 /** The standard streams of a command: results go to the output, everything else to the error stream. */
+import { writeSync } from 'node:fs';
 import { addAbortSignal } from 'node:stream';
 import { isatty } from 'node:tty';
 import { EtcdscopeError, throwIfAborted } from '../core/base/errors';
@@ -106,7 +107,21 @@ export class Terminal {
 
   /** True if a person can answer a question. */
   get canAsk(): boolean {
-    return isatty(0) && isatty(2);
+    return isatty(0) && (isatty(2) || process.platform !== 'win32');
+  }
+
+  /** Writes where the person sees it, also after `2>&1 | tee`. A terminal is opened for both reading and writing. */
+  private prompt(text: string): void {
+    try {
+      if (isatty(2)) {
+        process.stderr.write(text);
+      } else {
+        writeSync(0, text);
+      }
+    } catch {
+      // The input was opened only for reading, as with `</dev/tty`.
+      process.stderr.write(text);
+    }
   }
 
   /**
@@ -118,12 +133,14 @@ export class Terminal {
       return undefined;
     }
     const { createInterface } = await import('node:readline');
-    this.warn(`${paragraphs.join('\n\n')}\n`);
-    const lines = createInterface({ input: process.stdin, output: process.stderr, historySize: 0, signal });
+    this.clearProgress();
+    // The terminal itself echoes and edits the line.
+    const lines = createInterface({ input: process.stdin, terminal: false, signal });
+    this.prompt(terminalText(`${[...paragraphs, question].join('\n\n')} [y/N] `));
     try {
       return await new Promise((resolve, reject) => {
         lines.once('close', () => reject(new EtcdscopeError('cancelled')));
-        lines.question(`${terminalText(question)} [y/N] `, answer => resolve(/^y(es)?$/i.test(answer.trim())));
+        lines.once('line', answer => resolve(/^y(es)?$/i.test(answer.trim())));
       });
     } finally {
       lines.close();
@@ -142,14 +159,14 @@ export class Terminal {
     const { createInterface } = await import('node:readline');
     // readline echoes nothing if it has no output stream.
     const lines = createInterface({ input: process.stdin, terminal: true, historySize: 0, signal });
-    process.stderr.write(`${terminalText(question)} `);
+    this.prompt(`${terminalText(question)} `);
     try {
       return await new Promise((resolve, reject) => {
         lines.once('line', resolve).once('close', () => reject(new EtcdscopeError('cancelled')));
       });
     } finally {
       lines.close();
-      process.stderr.write('\n');
+      this.prompt('\n');
     }
   }
 }

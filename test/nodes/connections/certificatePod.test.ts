@@ -84,7 +84,7 @@ describe('the certificates of a real node, with kubectl alone', function () {
   });
 
   it('are not read without consent', async () => {
-    await expectOutput(inTerminal('n'), /exit 130$/);
+    await expectOutput(inTerminal('n'), /No Pod was created.*exit 2$/s);
     await expectOutput(`etcdscope put /app/a 2 --yes ${source}`, /kube-system on the node cp1.*--create-pod.*exit 2$/s);
     await expectOutput(`etcdscope health -c lab ${await settingsWith(throughPod)}`, /--create-pod.*exit 2$/s);
     await expectOutput(`etcdscope complete get ${source} --create-pod /`, /exit \d+$/);

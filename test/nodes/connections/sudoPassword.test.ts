@@ -104,6 +104,10 @@ describe('sudo with a password on a real node', function () {
     assert.match(await inTerminal('snapshot check cp1:/tmp/typo'), /does not exist/);
   });
 
+  it('asks in the terminal if the error output is redirected', async () => {
+    assert.match(await inTerminal(`${readKey} 2>/tmp/errors`, password), /kind: Namespace.*exit 0$/s);
+  });
+
   it('tries a wrong password once, asks once more, and then continues without root', async () => {
     assert.match(await inTerminal('diagnose --ssh cp1', 'wrong', ''), /Only root can read most.*was not entered/s);
     await expectFailures(1);
