@@ -204,7 +204,9 @@ export async function runProgram(given: readonly string[]): Promise<void> {
     } else if (error.code === 'commander.help') {
       session.exitCode = error.exitCode === 0 ? exitCodes.good : exitCodes.error;
     } else if (error.exitCode !== 0) {
-      const sentence = error.message.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
+      // The value of a mistyped option can be a password.
+      const withoutValue = error.message.replace(/^(error: unknown option '[^=]*)=.*'/s, "$1'");
+      const sentence = withoutValue.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
       const [, meant] =
         (error.code.startsWith('commander.unknown') && habits.find(([typed]) => typed.test(program.args.join(' ')))) ||
         [];

@@ -13,7 +13,7 @@ import type { SudoQuestion } from '../sources/tunnels/sudoPasswords';
 import { reviewOptions } from './etcdctlOptions';
 import { OpenedSources } from './openedSources';
 import { terminalPodApprover } from './podApprover';
-import type { SourceOptions } from './sourceOptions';
+import { type SourceOptions, usesDefaultEndpoint } from './sourceOptions';
 import { Terminal, UsageError } from './terminal';
 
 /** The exit codes of the program. 130 is what shells report for Ctrl+C. */
@@ -29,8 +29,7 @@ const hints: { readonly [Code in ErrorCode]?: string } = {
   'connection.refused': diagnoseHint,
   'cluster.noLeader': `Without a quorum, get, list and export still work with --consistency s. ${diagnoseHint}`,
   'tls.wrongHost': 'Or give a name that it has with --tls-server-name.',
-  'connection.plaintextToTls': 'Use https:// in --endpoints, with --cacert, --cert and --key.',
-  'connection.tlsToPlaintext': 'If the cluster is meant to be unencrypted, use http:// in --endpoints.',
+  'connection.plaintextToTls': 'Give the certificates with --cacert, --cert and --key.',
   'tls.unknownAuthority': 'Give the CA certificate of this cluster with --cacert.',
   'tls.clientCertificateRequired': 'Give a client certificate with --cert and --key.',
   'tls.badPassphrase': 'Without a terminal, set ETCDSCOPE_KEY_PASSPHRASE.',
@@ -130,7 +129,7 @@ export class Session {
     const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
     const { plainSentence } = await import('../report/errors/plainSentence');
     const sentence = isUsageError(error) ? error.message : plainSentence(named, { all });
-    const message = [sentence, describeProxy(error), hints[code as ErrorCode]].filter(Boolean).join(' ');
+    const message = [sentence, describeProxy(error), this.chooseHint(error)].filter(Boolean).join(' ');
     this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);
     this.exitCode = chooseExitCode(code);
   }
@@ -150,11 +149,22 @@ export class Session {
     process.exitCode = terminal.failure && !this.isChanging ? exitCodes.error : this.exitCode;
   }
 
-  private askForSudo({ host, wasRefused }: SudoQuestion, signal: AbortSignal): Promise<string | undefined> {
-    if (wasRefused) {
-      this.terminal.warn('sudo did not accept the password.');
+  private chooseHint(error: unknown): string | undefined {
+    if (!isEtcdscopeError(error) || (error.code === 'tls.wrongHost' && !error.facts.names)) {
+      return undefined;
     }
-    return this.terminal.askSecret(`Password for sudo on ${host} (empty to skip):`, signal);
+    if (error.code === 'connection.refused' && this.options.ssh?.length === 1) {
+      return `If the cluster has other nodes, add --ssh for one of them. ${diagnoseHint}`;
+    }
+    if (error.code === 'connection.refused' && usesDefaultEndpoint(this.options) && !this.options.connection) {
+      return `If it runs elsewhere, use --endpoints, --ssh or --kube-context. ${diagnoseHint}`;
+    }
+    return hints[error.code];
+  }
+
+  private askForSudo({ host, wasRefused }: SudoQuestion, signal: AbortSignal): Promise<string | undefined> {
+    const refusal = wasRefused ? 'sudo did not accept the password.\n' : '';
+    return this.terminal.askSecret(`${refusal}Password for sudo on ${host} (Enter to continue without root):`, signal);
   }
 
   private interrupt(): void {

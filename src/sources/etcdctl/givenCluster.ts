@@ -79,6 +79,10 @@ export async function readEndpoints(given: GivenSettings, reading: ClusterReadin
       signal: reading.signal,
     });
   }
+  // A password can contain a comma or a slash, and the other problems quote a part of the text.
+  if (endpoints?.value.includes('@')) {
+    throw new SettingError(endpointProblemText('credentialsInside', ''));
+  }
   const texts = listEndpoints(endpoints);
   if (endpoints && texts.length === 0) {
     throw createEmptyError(endpoints);
@@ -129,8 +133,7 @@ function listEndpoints(endpoints: GivenSetting | undefined): readonly string[] {
 function readAddress(text: string, scheme: Scheme): string {
   // Go dials this machine if the host is omitted.
   const address = text.replace(pathOfUrl, '').replace(/^(\w+:\/\/)?(?=:\d+$)/, start => `${start}127.0.0.1`);
-  // A password can contain a slash, and the other problems quote the text.
-  const result = text.includes('@') ? ({ problem: 'credentialsInside' } as const) : parseEndpoint(address, scheme);
+  const result = parseEndpoint(address, scheme);
   if ('problem' in result) {
     throw new SettingError(endpointProblemText(result.problem, shortened(text)));
   }

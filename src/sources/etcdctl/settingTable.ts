@@ -40,7 +40,7 @@ const table = {
     neutral: 'false',
     reason: () =>
       l10n.t(
-        'etcdscope always verifies the server. Give its CA with --cacert (kubeadm: /etc/kubernetes/pki/etcd/ca.crt), and a name in its certificate with --tls-server-name. Or use --ssh NODE, which finds both.',
+        'etcdscope always verifies the server. Give its CA with --cacert (kubeadm: /etc/kubernetes/pki/etcd/ca.crt; --auto-tls: fixtures/client/cert.pem in the data directory), and a name in its certificate with --tls-server-name. Or use --ssh NODE, which finds both.',
       ),
   },
   authJwtToken: {

@@ -86,7 +86,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'auth'> {
       summary: l10n.t('gRPC does not get through'),
       sentence: ({ cluster, fact }) =>
         l10n.t(
-          '{cluster} answers over HTTP as etcd {version}, but gRPC does not get through. If this is a proxy, let it forward gRPC or TCP, or connect to a member. If etcd runs with --listen-client-http-urls, use a port of --listen-client-urls.',
+          '{cluster} answers over HTTP as etcd {version}, but gRPC does not get through. If this is the peer port, use the client port, which is usually 2379. If this is a proxy, let it forward gRPC or TCP, or connect to a member. If etcd runs with --listen-client-http-urls, use a port of --listen-client-urls.',
           { cluster, version: fact('version') ?? '3' },
         ),
     },
@@ -94,7 +94,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'auth'> {
       summary: l10n.t('API server, not etcd'),
       sentence: ({ cluster }) =>
         l10n.t(
-          '{cluster} is the API server of Kubernetes. Its etcd usually listens on port 2379 of the control plane nodes.',
+          '{cluster} has a certificate that is not trusted, and answers like the API server of Kubernetes. Its etcd usually listens on port 2379 of the control plane nodes.',
           { cluster },
         ),
     },

@@ -130,7 +130,9 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       return sentences(
         l10n.t('Only root can read {path} on {target}.', names),
         sudoReason(fact),
-        l10n.t('Or copy the certificates and the key to ~/.etcd-certificates there.'),
+        l10n.t(
+          'To do without sudo, copy the CA certificate, the client certificate and its key to ~/.etcd-certificates there, with their names.',
+        ),
       );
     case 'nothingFound':
       return l10n.t('{program} found no etcd in {target}. Enter its endpoints and certificates yourself.', names);

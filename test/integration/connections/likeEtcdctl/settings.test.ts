@@ -25,6 +25,8 @@ const endpoints: readonly Row[] = [
   ['--endpoints=http://{plain}/', connects],
   ['--endpoints=http://{plain}/v3', warns(/path/)],
   ['--endpoints=http://{plain}?timeout=1', warns(/path/)],
+  ['--endpoints=http://root:secret,x/y@{plain}', fails(/^(?!.*secret).*before the @/s)],
+  ['--endpoints={plain} --pasword=secret', fails(/^(?!.*secret)Unknown option '--pasword'/s)],
   ['--endpoints=http://root:secret@{plain}', refused(/^(?!.*secret).*before the @/s)],
   ['--endpoints=:{plainPort}', connects],
   ['--endpoints=0.0.0.0:{plainPort}', connects],
