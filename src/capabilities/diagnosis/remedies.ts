@@ -114,12 +114,21 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
   const unused = members
     .filter(isEmptied)
     .flatMap(findUnusedDatabases)
-    .find(({ file }) => file.endsWith('/member/snap/db'));
+    .map(({ file }) => file)
+    .filter(file => file.endsWith('/member/snap/db'));
+  if (unused.length > 1) {
+    const first = l10n.t(
+      'FIRST check {0}. If one of them is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
+      unused.toSorted().map(shortened).join(', '),
+    );
+    return { ...remedy, remedy: `${first} ${remedy.remedy}` };
+  }
+  const [only] = unused;
   const first =
-    unused &&
+    only &&
     l10n.t(
       'FIRST check {0}. If that is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
-      shortened(unused.file),
+      shortened(only),
     );
   return first ? { ...remedy, remedy: `${first} ${remedy.remedy}` } : remedy;
 }

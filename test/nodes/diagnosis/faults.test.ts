@@ -157,7 +157,10 @@ describe('the diagnosis of real nodes', () => {
         'cp2',
         whileDown(`cp ${manifest} /var/tmp/good; sed -i 's#path: /var/lib/etcd#&-new#' ${manifest}`),
       );
-      assert.match(await expectCauses(allHosts, 'already-bootstrapped cp2'), /FIRST check cp2\/var\/lib\/etcd\/member/);
+      assert.match(
+        await expectCauses(allHosts, 'already-bootstrapped cp2'),
+        /FIRST check .*cp2\/var\/lib\/etcd\/member/,
+      );
       await nodes.on('cp2', whileDown(`sed '/listen-peer/s/10.77.0.12/127.0.0.1/' /var/tmp/good >${manifest}`));
       await expectCauses(allHosts, 'cp2 runs, but refuses the connections of the other members');
       await nodes.on('cp2', whileDown(`cp /var/tmp/good ${manifest}`));
