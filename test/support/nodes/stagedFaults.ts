@@ -17,8 +17,9 @@ export const fillQuota = (client: string) =>
 /** Milliseconds. The kubelet can wait for minutes before it starts a container again. */
 export const kubeletPatience = 150_000;
 
+/** It has the right names. Otherwise, the API server would log a second fault, sooner or later. */
 export const foreignCertificate = whileDown(
-  `openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=cp1 -keyout ${pki}/etcd/server.key -out ${pki}/etcd/server.crt`,
+  `openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=cp1 -addext subjectAltName=IP:127.0.0.1,IP:10.77.0.11 -keyout ${pki}/etcd/server.key -out ${pki}/etcd/server.crt`,
 );
 
 /** For cp1 of a restored cluster: it gets the flags that kubeadm writes for a first node, and loses its data. */
