@@ -49,6 +49,16 @@ function addToList(value: string, list: string | undefined): string {
   return list === undefined ? value : `${list},${value}`;
 }
 
+/** After an empty variable without quotes, an option takes the next one for its value. That can be a password, which errors would quote. */
+function refuseSwallowedOptions(program: Command): void {
+  for (const option of program.options) {
+    const values: readonly unknown[] = [program.getOptionValue(option.attributeName())].flat();
+    if (option.long !== '--password' && values.some(value => String(value).startsWith('--'))) {
+      throw new UsageError(`${option.long} has no value. Check the variables in the command.`);
+    }
+  }
+}
+
 function formatHelp(command: Command, help: Help): string {
   return command.parent ? Help.prototype.formatHelp.call(help, command, help) + examplesHelp(command) : programHelp();
 }
@@ -113,6 +123,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--dry-run', 'Changes nothing, and writes no file.')
     .hook('preAction', (_, command) => {
       const { context, kubeconfig, kubeContext = context, ...options } = program.opts();
+      refuseSwallowedOptions(program);
       if (context !== undefined && context !== kubeContext) {
         throw new UsageError('Give only one of --context and --kube-context.');
       }
@@ -205,7 +216,10 @@ export async function runProgram(given: readonly string[]): Promise<void> {
       session.exitCode = error.exitCode === 0 ? exitCodes.good : exitCodes.error;
     } else if (error.exitCode !== 0) {
       // The value of a mistyped option can be a password.
-      const withoutValue = error.message.replace(/^(error: unknown option '[^=]*)=.*'/s, "$1'");
+      const withoutValue = error.message.replace(
+        /^(error: unknown option '(?:--[\w-]*|-.)).*?'(?=\n\(Did you|$)/s,
+        "$1'",
+      );
       const sentence = withoutValue.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
       const [, meant] =
         (error.code.startsWith('commander.unknown') && habits.find(([typed]) => typed.test(program.args.join(' ')))) ||

@@ -80,7 +80,8 @@ export function onlyOf<T>([first, second]: readonly T[], names: readonly string[
 /** Returns a name if it matches its grammar. No grammar permits a leading hyphen, which would make the name an option. */
 export function checkedName(program: Destination['program'], name: string, grammar: RegExp): string {
   if (name.length > 1000 || !grammar.test(name)) {
-    throw programError({ program, target: shortened(name) }, 'badName');
+    // People type `user:password@host`, which ssh does not take.
+    throw programError({ program, target: shortened(name.slice(0, 1000).replace(/:.*@/s, ':…@')) }, 'badName');
   }
   return name;
 }

@@ -178,11 +178,11 @@ async function checkSudo(shell: HostShell): Promise<SudoRefusal | 'passwordless'
 /**
  * Starts sudo, and turns its prompt into a reply. If sudo asks anything more, it is killed: with any gentler end, PAM
  * would count a second failure. The last `exit` is read together with the rest, so the shell of the user never reads
- * its input again. With `-k`, sudo leaves no ticket that other programs could use. Only sudo turns `%%` into `%`, so a
+ * its input again. With `-k`, sudo leaves no ticket that other programs could use. Only sudo turns `%U` into `root`, so a
  * wrapper or a trace that prints its arguments does not pass for the prompt.
  */
 const promptingSudo = `{ {
-  LC_ALL=C sh -c 'echo "$0 pid $$" >&2; exec "$@"' "$mark" sudo -k -S -p "$mark %%prompt
+  LC_ALL=C sh -c 'echo "$0 pid $$" >&2; exec "$@"' "$mark" sudo -k -S -p "$mark %U prompt
 " ${rootCommand} 2>&1 >&3 3>&-
   echo "$mark exit $?"
 } | {
@@ -191,7 +191,7 @@ const promptingSudo = `{ {
   while read -r line; do
     case $line in
       "$mark pid "*) pid=\${line##* } ;;
-      *"$mark %prompt") if [ -z "$asked" ]; then asked=yes; echo "$mark prompt"; else stop; fi ;;
+      *"$mark root prompt") if [ -z "$asked" ]; then asked=yes; echo "$mark prompt"; else stop; fi ;;
       *"$mark exit "*) printf '%s\\n' "\${line%"$mark"*}" >&2; exit "\${line##* }" ;;
       "sudo: Account or password is expired"*) echo "$line" >&2; stop ;;
       *) printf '%s\\n' "$line" >&2 ;;

@@ -10,6 +10,9 @@ import { placeSudoLookalike, type SshServer, startSshServer } from '../../suppor
 
 const password = 'echo leaked';
 
+/** Prints the prompt as sudo does. */
+const prompt = 'printf %s "$4" | sed s/%U/root/ >&2';
+
 describe('the password for sudo', () => {
   let sshd: SshServer;
   let readAttempts: () => Promise<string[]>;
@@ -88,20 +91,20 @@ describe('the password for sudo', () => {
   });
 
   it('is not sent to a wrapper that prints the arguments of sudo', async () => {
-    await placeSudo('echo "audit: sudo $*" >&2; shift 4; timeout 1 cat >&2; exec "$@"');
+    await placeSudo('echo "audit: sudo $*" >&2; printf "$*" >&2; shift 4; timeout 1 cat >&2; exec "$@"');
     assert.equal(await run('node', known()), 'ran');
   });
 
   it('reaches no shell if sudo stops waiting for it', async () => {
-    await placeSudo('printf "$4" >&2; shift 4; sleep 1; exec "$@"');
+    await placeSudo(`${prompt}; shift 4; sleep 1; exec "$@"`);
     assert.equal(await run('node', known()), 'ran');
-    await placeSudo('printf "$4" >&2; exit 1');
+    await placeSudo(`${prompt}; exit 1`);
     assert.equal(await run('node', known()), 'otherQuestion');
   });
 
   it('does not answer a second question, and does not hide the failure of a script', async () => {
     await rejectsWith(run('node', known(), 'exit 1'), 'connection.tunnelDown');
-    await placeSudo('printf "$4" >&2; read -r password; printf "$4" >&2; read -r code; echo "$code" >&2');
+    await placeSudo(`${prompt}; read -r password; ${prompt}; read -r code; echo "$code" >&2`);
     assert.equal(await run('node', known()), 'otherQuestion');
   });
 

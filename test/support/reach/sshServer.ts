@@ -215,7 +215,7 @@ export async function placeSudoLookalike({ home }: SshServer, password: string):
   await chmod(attempts, 0o666);
   const script = `#!/bin/sh
 [ "$1" != -n ] || { echo 'sudo: a password is required' >&2; exit 1; }
-prompt=$(printf "$4."); prompt=\${prompt%.}; shift 4
+prompt=$(printf %s. "$4" | sed s/%U/root/); prompt=\${prompt%.}; shift 4
 while printf %s "$prompt" >&2 && IFS= read -r line; do
   printf '%s\\n' "$line" >>'${attempts}'
   [ "$line" != '${password}' ] || exec "$@"

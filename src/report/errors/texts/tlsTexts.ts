@@ -208,7 +208,7 @@ function explainInvalidCertificate({
       { name },
     ),
     nameConstraints: l10n.t(
-      "The name constraints of the CA certificate '{name}' do not permit all names of the server, or restrict its email addresses or URIs, which etcdscope does not evaluate. Issue the server certificate again with permitted names only.",
+      "The name constraints of the CA certificate '{name}' do not permit all names of the server, or are of a kind that etcdscope does not evaluate: on email addresses, on URIs, or thousands of them. Issue the server certificate again with permitted names only.",
       { name },
     ),
     policyConstraints: l10n.t(
