@@ -26,7 +26,7 @@ export interface TestCluster {
 
 const bytesOf = (text: string | Uint8Array) => (typeof text === 'string' ? bytesFromText(text) : text);
 
-const portOf = ({ endpoints: [endpoint = ''] }: RunningEtcd) => Number(new URL(endpoint).port);
+export const portOf = ({ endpoints: [endpoint = ''] }: RunningEtcd) => Number(new URL(endpoint).port);
 
 /**
  * Starts an etcd and connects the window to it, as `writable`, as `frozen` (read-only) and as `production`. The last two go through

@@ -69,6 +69,14 @@ interface RevealOptions {
   readonly isLate?: boolean;
 }
 
+interface ShowOptions {
+  readonly select: boolean;
+  readonly focus: boolean;
+  readonly expand?: boolean;
+  /** Revealing a row opens the view, which the user may have left while the row waited for its turn. */
+  readonly onlyIfVisible?: boolean;
+}
+
 /** Number of rows below a connection that are scrolled into view together with it. */
 const rowsBelow = 8;
 
@@ -321,7 +329,8 @@ export class KeyspaceView extends DisposableOwner {
     }
     const wasConnecting = this.connecting.delete(id);
     if (wasConnecting && this.view.visible && state.kind !== 'disconnected') {
-      this.show(this.model.connectionNode(id), { select: false, focus: false, expand: true }).catch(error =>
+      const options = { select: false, focus: false, expand: true, onlyIfVisible: true };
+      this.show(this.model.connectionNode(id), options).catch(error =>
         this.services.log.error('Expanding a connection', error),
       );
     }
@@ -331,12 +340,15 @@ export class KeyspaceView extends DisposableOwner {
    * Reveals one row at a time. Before VS Code 1.117, two calls that load the same level leave it empty (microsoft/vscode#192055).
    * A reveal fails if the view loads its level at that moment, so it has a second attempt.
    */
-  private show(node: TreeNode, options: Parameters<vscode.TreeView<TreeNode>['reveal']>[1]): Promise<void> {
+  private show(node: TreeNode, { onlyIfVisible, ...options }: ShowOptions): Promise<void> {
     const attempt = async () => {
-      if (options?.select && this.isOvertaken(node)) {
+      if (options.select && this.isOvertaken(node)) {
         return;
       }
-      this.selecting = options?.select ? node : undefined;
+      if (onlyIfVisible && !this.view.visible) {
+        return;
+      }
+      this.selecting = options.select ? node : undefined;
       try {
         await this.view.reveal(node, options);
       } finally {

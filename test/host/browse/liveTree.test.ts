@@ -1,6 +1,7 @@
 /** When the tree follows the clusters, and when it does not. What its rows show then: test/integration/browse. */
 
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
@@ -10,7 +11,9 @@ import { prefixItem } from '../../../src/vscode/browse/levelItem';
 import type { PrefixNode } from '../../../src/vscode/browse/treeNode';
 import { watchersOf } from '../../support/etcd/watchers';
 import { eventually } from '../../support/eventually';
-import { startTestCluster, type TestCluster } from '../testCluster';
+import { startTcpProxy } from '../../support/tcpProxy';
+import { portOf, startTestCluster, type TestCluster } from '../testCluster';
+import { setConnections, untilConnected } from '../testConnections';
 
 describe('the live tree', function () {
   this.timeout(60_000);
@@ -57,5 +60,26 @@ describe('the live tree', function () {
       await vscode.commands.executeCommand(commands.disconnect, { connectionId });
     }
     await untilWatches(0);
+  });
+
+  it('does not come back to expand a connection after the user has left it', async () => {
+    const roundTrip = 1000;
+    const link = await startTcpProxy(portOf(cluster.etcd));
+    link.delay(roundTrip / 2);
+    try {
+      await setConnections([
+        { id: 'far', name: 'Far', endpoints: [`http://127.0.0.1:${link.port}`] },
+        { id: 'near', name: 'Near', endpoints: cluster.etcd.endpoints },
+      ]);
+      await vscode.commands.executeCommand(`${views.keyspace}.focus`);
+      // Rows are expanded one at a time, so the second connection waits for the listing of the first.
+      await untilConnected('far');
+      await untilConnected('near');
+      await vscode.commands.executeCommand('workbench.view.explorer');
+      await sleep(10 * roundTrip);
+      assert.equal(await watchersOf(cluster.etcd), 0);
+    } finally {
+      await link.close();
+    }
   });
 });
