@@ -166,7 +166,8 @@ describe('a tree that follows what others write', () => {
     await eventually('the count', async () => assert.match(await readBadge(treeRow(page, 'pods')), /^"1, \+\d"/));
     await put('/registry/secrets/shop/token');
     await expandRow(treeRow(page, 'secrets'));
-    await expandRow(treeRows(page).last());
+    // The Pods have a row of the same name, which is the only one until that of the Secrets is drawn.
+    await expandRow(treeRows(page).filter({ hasText: /^shop/ }).and(page.locator('[aria-level="4"]')).nth(1));
     await treeRow(page, 'token').getByText('plaintext').waitFor();
     await clickRow(treeRow(page, 'secrets'));
     await treeRow(page, 'secrets').getByText('1 in plaintext').waitFor();
