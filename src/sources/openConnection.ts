@@ -204,10 +204,6 @@ function findTlsFile(tls: ConnectionConfiguration['tls'], field: unknown): strin
 }
 
 /**
- * Maximum size in bytes. All public certificate authorities together are about 250 KB of PEM, so a larger file was
- * chosen by mistake.
- */
-/**
  * Reads the PEM files of a configuration. They are read for each connection, so that a renewed certificate is used the
  * next time. Returns undefined if there are none. Throws `file.unreadable` as {@link readPemFile} does.
  */

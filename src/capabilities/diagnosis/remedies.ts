@@ -116,21 +116,21 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
     .flatMap(findUnusedDatabases)
     .map(({ file }) => file)
     .filter(file => file.endsWith('/member/snap/db'));
-  if (unused.length > 1) {
-    const first = l10n.t(
-      'FIRST check {0}. If one of them is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
-      unused.toSorted().map(shortened).join(', '),
-    );
-    return { ...remedy, remedy: `${first} ${remedy.remedy}` };
+  if (unused.length === 0) {
+    return remedy;
   }
-  const [only] = unused;
+  const files = unused.toSorted().map(shortened).join(', ');
   const first =
-    only &&
-    l10n.t(
-      'FIRST check {0}. If that is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
-      shortened(only),
-    );
-  return first ? { ...remedy, remedy: `${first} ${remedy.remedy}` } : remedy;
+    unused.length === 1
+      ? l10n.t(
+          'FIRST check {0}. If that is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
+          files,
+        )
+      : l10n.t(
+          'FIRST check {0}. If one of them is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
+          files,
+        );
+  return { ...remedy, remedy: `${first} ${remedy.remedy}` };
 }
 
 function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {

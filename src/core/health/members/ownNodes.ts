@@ -9,8 +9,8 @@ export function needsOwnHost({ status }: Pick<MemberFacts, 'status'>): boolean {
 
 /**
  * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable member. A member gets
- * those of the host that has its name or its address. One that listens only on its own node gets all, if each missing member can have one. That only explains silence: no call is ever
- * sent to a member because of it.
+ * those of the host that has its name or its address. One that listens only on its own node gets all, if each missing member can have one.
+ * That only explains silence: no call is ever sent to a member because of it.
  * @param unmatched The endpoints of the connection that lead to no member.
  */
 export function withSilentHosts(
