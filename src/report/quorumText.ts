@@ -84,5 +84,5 @@ export function ownNodesAdvice(): string {
 
 /** Returns what to do about an ssh host that leads to no member. */
 export function unusedHostAdvice(): string {
-  return l10n.t('All members answer without this ssh host. Check its name, or omit it.');
+  return l10n.t('No member answered through this ssh host. Check its name, or omit it.');
 }
