@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { kubeadmCertificates } from '../core/nodes/drivers/kubeadmDriver';
+import { kubeadmCertificates } from '../core/nodes/distributions/kubeadm';
 import { writeCommands } from '../core/nodes/nodeScript';
 import type { NodeStep } from '../core/nodes/nodeStep';
 import { nameText } from './messageText';

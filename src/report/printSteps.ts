@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../core/base/collections';
 import { shellWord } from '../core/base/shellWord';
-import { distributions } from '../core/nodes/distributions';
+import { distributionOf } from '../core/nodes/distributions';
 import { check } from '../core/nodes/drivers/driver';
 import { isLocalStep, writeCommands, writeScript } from '../core/nodes/nodeScript';
 import type { NodeSetup } from '../core/nodes/nodeSetup';
@@ -89,10 +89,9 @@ export function comment(text: string): string {
 
 /** Returns the warning for steps that follow the documentation of a system, and were never run on it. */
 export function untriedText(system: NodeSetup['system']): string | undefined {
-  return system === 'kubeadm' || system === 'systemd' || system === 'other'
-    ? undefined
-    : l10n.t(
-        'These steps follow the documentation and the source of {0}. They were not run on that system.',
-        distributions[system].label,
-      );
+  const { isTried, label } = distributionOf({ system });
+  if (isTried) {
+    return undefined;
+  }
+  return l10n.t('These steps follow the documentation and the source of {0}. They were not run on that system.', label);
 }

@@ -8,6 +8,7 @@ export {
   isDataDirectory,
   restoreGuideCapability,
 } from './restoreGuide/restoreGuideCapability';
+export { describeSystem } from './restoreGuide/systemTexts';
 export { ageText, type SavedResult, savedText } from './save/savedSnapshotText';
 export { membersToSaveFrom, saveAndAudit, saveSnapshotCapability } from './save/saveSnapshotCapability';
 export { type BackupFile, cronFiles, systemdFiles } from './schedule/backupFiles';

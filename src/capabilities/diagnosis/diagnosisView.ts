@@ -11,6 +11,7 @@ import type { Run } from '../../core/diagnosis/logs/run';
 import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
+import { distributionOf } from '../../core/nodes/distributions';
 import { nameRun } from '../../core/nodes/nodeStep';
 import { lossesOfData } from '../../core/repair/situation';
 import { buildTable } from '../../report/buildTable';
@@ -90,10 +91,10 @@ const repairedCauses: readonly CauseId[] = [...lossesOfData, 'quorum-lost', 'quo
 /** Returns the command that plans the repair of a cause; undefined unless the nodes were probed, and `repair` handles it. */
 function findRepairCommand({ cluster }: Diagnosis, { id, subject }: Finding): string | undefined {
   const nodes = cluster.members.flatMap(({ node }) => node ?? []);
-  const { system } = inferSetup(cluster, undefined);
-  const isOfKubeadm = system === 'kubeadm' && (id === 'cert-expired' || id === 'cert-wrong-ca');
-  const isHandled = repairedCauses.includes(id) || isOfKubeadm || (id === 'started-empty' && subject === 'others');
-  return isHandled && nodes.length > 0 && (system === 'kubeadm' || system === 'systemd')
+  const { certificates, execution } = distributionOf(inferSetup(cluster, undefined));
+  const isRenewed = certificates === 'oneByOne' && (id === 'cert-expired' || id === 'cert-wrong-ca');
+  const isHandled = repairedCauses.includes(id) || isRenewed || (id === 'started-empty' && subject === 'others');
+  return isHandled && nodes.length > 0 && execution
     ? ['etcdscope repair', ...nodes.flatMap(({ sshHost }) => (sshHost ? `--ssh ${shellWord(sshHost)}` : []))].join(' ')
     : undefined;
 }

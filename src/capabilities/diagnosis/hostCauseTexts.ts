@@ -8,7 +8,8 @@ import { inferFlag } from '../../core/diagnosis/inferSetup';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
-import { isRancher } from '../../core/nodes/distributions';
+import { distributionOf } from '../../core/nodes/distributions';
+import { writeCommands } from '../../core/nodes/nodeScript';
 import { blanks } from '../../core/nodes/nodeSetup';
 import { stepsOn } from '../../core/nodes/nodeStep';
 import { hostOf } from '../../core/nodes/urlParts';
@@ -25,7 +26,9 @@ import {
 } from './remedies';
 
 const noRestart = ({ node }: Words) =>
-  isRancher(node.system) ? '' : ` ${l10n.t('etcd reads a new certificate without a restart.')}`;
+  distributionOf(node).certificates === 'withRestart'
+    ? ''
+    : ` ${l10n.t('etcd reads a new certificate without a restart.')}`;
 const notAtFault = () => l10n.t('etcd is not at fault.');
 
 function rolesText(roles = ''): string {
@@ -121,7 +124,7 @@ export const hostCauseTexts = {
       'Give the directory to the user that runs etcd. After a restore or a copy, it often belongs to root.',
     ),
     steps: each(node =>
-      node.system === 'systemd'
+      writeCommands({ kind: 'grantData', node })
         ? stepsOn(node, 'grantData', 'restart')
         : [{ kind: 'inspect', node, commands: [`ls -lanZR ${shellWord(node.dataDirectory)}`] }],
     ),
@@ -156,10 +159,10 @@ export const hostCauseTexts = {
       ? l10n.t('Something outside of etcd stops {0} repeatedly', names)
       : l10n.t('Something outside of etcd has stopped {0}', names),
     meaning:
-      `${notAtFault()} ${node.system === 'systemd' ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
+      `${notAtFault()} ${distributionOf(node).startedBy === 'unit' ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
     remedy: l10n.t('Find out what sends the signal.'),
     steps: inspect(({ system, unit }) =>
-      system === 'kubeadm' || system === 'other'
+      ['kubelet', 'unknown'].includes(distributionOf({ system }).startedBy)
         ? [
             "journalctl -u kubelet --since=-30min | grep -iE 'killing|probe|sandbox' | tail -n 30",
             'containerd config dump | grep SystemdCgroup',
@@ -210,7 +213,7 @@ export const hostCauseTexts = {
           : l10n.t('{0} no longer has the address {1}', names, quoted),
       meaning: isDown ? l10n.t('If only a flag has a wrong address, correct that flag.') : undefined,
       remedy: adviseOnChangedAddress(node, isDown),
-      steps: isRancher(node.system)
+      steps: distributionOf(node).managesMembers
         ? []
         : each((own, member) =>
             isDown
@@ -256,7 +259,7 @@ export const hostCauseTexts = {
       : l10n.t('{0} has expired', certificateText(words)),
     ...adviseOnExpiredCertificate(words),
     danger:
-      isRancher(words.node.system) || words.subject?.includes('ca')
+      distributionOf(words.node).certificates === 'withRestart' || words.subject?.includes('ca')
         ? l10n.t('The data is intact, so do not restore a backup.')
         : l10n.t(
             'Do not restart a member that runs: it loses the connections that still work. The data is intact, so do not restore a backup.',
@@ -267,7 +270,9 @@ export const hostCauseTexts = {
     remedy: `${l10n.t('First check that --trusted-ca-file and --peer-trusted-ca-file name the right CA.')} ${l10n.t("Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.")}`,
     steps: words.each((node, member) => [
       ...reissue(words.cluster, member, words.subject),
-      ...(node.system === 'kubeadm' && words.subject !== 'client' ? stepsOn(node, 'restart') : []),
+      ...(distributionOf(node).certificates === 'oneByOne' && words.subject !== 'client'
+        ? stepsOn(node, 'restart')
+        : []),
     ]),
   }),
   'cert-missing-san': words => ({
@@ -310,7 +315,7 @@ export const hostCauseTexts = {
 } satisfies Record<string, (words: Words) => CauseText>;
 
 function adviseOnChangedAddress(node: Words['node'], isDown: boolean): string {
-  if (isRancher(node.system)) {
+  if (distributionOf(node).managesMembers) {
     return l10n.t(
       'Give the machine its old address back. Otherwise, let it join again, or reset a single server with --cluster-reset.',
     );
@@ -323,8 +328,7 @@ function adviseOnChangedAddress(node: Words['node'], isDown: boolean): string {
 }
 
 function adviseOnExpiredCertificate(words: Words): Pick<CauseText, 'remedy' | 'steps'> {
-  // kubeadm, k3s and RKE2 issue all of them on the same day.
-  if (words.subject === 'client' && words.node.system !== 'kubeadm' && !isRancher(words.node.system)) {
+  if (words.subject === 'client' && distributionOf(words.node).certificates === 'byHand') {
     return { remedy: l10n.t('Renew the certificate of that client.') };
   }
   return words.subject?.includes('ca')

@@ -7,7 +7,7 @@ import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { endOf } from '../../core/diagnosis/logs/run';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
-import { isRancher } from '../../core/nodes/distributions';
+import { distributionOf } from '../../core/nodes/distributions';
 import { formatInitialCluster } from '../../core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
 import { joinExisting, planJoin } from '../../core/nodes/planRejoin';
@@ -141,7 +141,7 @@ export const memberCauseTexts = {
         title: l10n.t('{0} cannot join: its --initial-cluster differs from the member list', names),
         remedy: l10n.t('Add the member if it is not listed, then start it with exactly the members of the list.'),
         steps: each((node, member) =>
-          isRancher(node.system)
+          distributionOf(node).managesMembers
             ? []
             : [
                 ...withTools(node),

@@ -2,13 +2,11 @@
 
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
-import { distributions } from '../../core/nodes/distributions';
+import { manifests } from '../../core/nodes/drivers/controlPlaneSteps';
 import { stepsOn } from '../../core/nodes/nodeStep';
 import type { CauseText, Words } from './causeText';
 import { programText } from './programTexts';
 import { othersAreNewer, rejoin } from './remedies';
-
-const { manifests } = distributions.kubeadm;
 
 export const nodeCauseTexts = {
   'started-empty': ({ cluster, members, names, subject }) =>

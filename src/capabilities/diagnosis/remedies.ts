@@ -9,11 +9,11 @@ import type { Finding } from '../../core/diagnosis/finding';
 import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
-import { distributions } from '../../core/nodes/distributions';
+import { distributionOf, distributions } from '../../core/nodes/distributions';
 import { writeCommands } from '../../core/nodes/nodeScript';
 import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
-import { planRejoin, type Rejoin } from '../../core/nodes/planRejoin';
+import type { Rejoin } from '../../core/nodes/planRejoin';
 import { hostOf } from '../../core/nodes/urlParts';
 import { lossesOfData } from '../../core/repair/situation';
 import { firstNames, nameText, shortened } from '../../report/messageText';
@@ -80,7 +80,8 @@ export function locateMember(cluster: Cluster, member: Member): Omit<Rejoin, 'me
 }
 
 export function rejoin(cluster: Cluster, member: Member, membership: Rejoin['membership']): readonly NodeStep[] {
-  return planRejoin({ ...locateMember(cluster, member), membership });
+  const located = locateMember(cluster, member);
+  return distributionOf(located.node).planRejoin({ ...located, membership });
 }
 
 /** Returns the steps before any that uses etcdctl. */
@@ -222,14 +223,15 @@ export function moveToNewAddress(cluster: Cluster, member: Member, from: string)
   const address = usable.find(each => usable.length === 1 || folder === `${each}/`) ?? blanks.address;
   const move = (url: string) => url.replace(`//${from}:`, `//${address}:`);
   const node = { ...former, peerUrl: move(former.peerUrl), endpoint: move(former.endpoint) };
-  const roles = node.system === 'kubeadm' ? (['server', 'peer', 'apiServer'] as const) : [];
+  const canIssue = distributionOf(node).certificates === 'oneByOne';
+  const roles = canIssue ? (['server', 'peer', 'apiServer'] as const) : [];
   return [
     ...stepsOn(former, 'prepare', 'provideTools', 'keepCertificates'),
     ...roles.map((role): NodeStep => ({ kind: 'issueCertificate', node, role })),
     { kind: 'changeAddress', node, from },
     { kind: 'restart', node },
     updatePeerUrl(cluster, member, node),
-    ...(node.system === 'kubeadm' ? stepsOn(node, 'restartKubernetes') : []),
+    ...(canIssue ? stepsOn(node, 'restartKubernetes') : []),
   ];
 }
 
@@ -248,7 +250,7 @@ export function reissue(cluster: Cluster, member: Member | undefined, roles = ''
   const chosen = (['server', 'peer', 'client', 'healthcheck'] as const).filter(role =>
     roles.split(',').includes(role === 'healthcheck' ? 'client' : role),
   );
-  if (node.system === 'kubeadm' && chosen.length > 0) {
+  if (distributionOf(node).certificates === 'oneByOne' && chosen.length > 0) {
     return [
       ...stepsOn(node, 'prepare', 'keepCertificates'),
       ...chosen.map((role): NodeStep => ({ kind: 'issueCertificate', node, role })),

@@ -1,7 +1,7 @@
 /** How a member is probably run, for steps that are printed. Logs contribute to it, so it must never be carried out. */
 
-import { type ClientFiles, isRancher } from '../nodes/distributions';
-import { assumeSetup, blanks, type NodeSetup } from '../nodes/nodeSetup';
+import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
+import { blanks, type ClientFiles, type NodeSetup } from '../nodes/nodeSetup';
 import { hostOf } from '../nodes/urlParts';
 import type { Cluster } from './clusterPicture';
 import { flagOf, type Member, peerUrlOf } from './knownMember';
@@ -23,6 +23,7 @@ export function inferFlag(cluster: Cluster, member: Member | undefined, name: st
 /** @param member Undefined for any member. */
 export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSetup {
   const system = findAmong(cluster, member, inferSystem) ?? 'other';
+  const { isPlainEtcd, startedBy } = distributionOf({ system });
   const { node } = member ?? {};
   const directory = node?.flags.has('data-dir') ? node.dataDirectory : inferFlag(cluster, member, 'data-dir');
   const endpoint = member
@@ -34,8 +35,8 @@ export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSe
     peerUrl: member && peerUrlOf(member),
     dataDirectory: directory?.startsWith('/') ? directory.replace(/(?<=.)\/+$/, '') : undefined,
     endpoint: node?.flags.size ? node.endpoint : endpoint,
-    client: system === 'systemd' || system === 'other' ? inferClient(cluster, member, endpoint) : undefined,
-    unit: system === 'systemd' ? (findAmong(cluster, member, inferUnit) ?? blanks.unit) : undefined,
+    client: isPlainEtcd ? inferClient(cluster, member, endpoint) : undefined,
+    unit: startedBy === 'unit' ? (findAmong(cluster, member, inferUnit) ?? blanks.unit) : undefined,
   });
 }
 
@@ -50,25 +51,16 @@ export function inferEndpoint(cluster: Cluster, member: Member): string | undefi
 }
 
 function inferSystem(member: Member): NodeSetup['system'] | undefined {
-  const { distribution, launcher } = member.node ?? {};
-  if (launcher?.kind === 'unit') {
-    return 'systemd';
-  }
-  if (distribution === 'kubeadm' || isRancher(distribution)) {
-    return distribution;
-  }
-  const [directory = '', certificate = ''] = [flagOf(member, 'data-dir'), flagOf(member, 'cert-file')];
   const programs = member.runs.map(({ program }) => program);
-  const rancher = (['k3s', 'rke2'] as const).find(
-    name => directory.includes(`/rancher/${name}/`) || programs.includes(name),
+  return (
+    (member.node && identifySystem(member.node)) ??
+    recognizeSystem({
+      dataDirectory: flagOf(member, 'data-dir') ?? '',
+      certificateFile: flagOf(member, 'cert-file') ?? '',
+      programs,
+      hasUnit: programs.includes('etcd') || member.files.some(({ settings }) => settings?.kind === 'unit'),
+    })
   );
-  if (rancher) {
-    return rancher;
-  }
-  if (programs.includes('etcd') || member.files.some(({ settings }) => settings?.kind === 'unit')) {
-    return 'systemd';
-  }
-  return certificate.startsWith('/etc/kubernetes/pki/etcd/') ? 'kubeadm' : undefined;
 }
 
 /** A node can have a second etcd, for Events. The driver checks that the unit has the peer URL and the data directory of the member. */

@@ -1,6 +1,7 @@
 /** What a probe has found on one machine. All its texts are hostile, and none has a password or a private key. */
+
 import type { X509Certificate } from 'node:crypto';
-import type { ClientFiles, DistributionId } from './distributions';
+import type { ClientFiles, DistributionId } from './nodeSetup';
 
 /** By their names without hyphens at the start, such as `data-dir`. A value that may be secret is absent. */
 export type Flags = ReadonlyMap<string, string>;

@@ -1,38 +1,23 @@
 /** Turns steps into scripts. */
 
 import { shellWord } from '../base/shellWord';
-import { distributions } from './distributions';
-import { commonDriver } from './drivers/commonDriver';
-import { type Commands, check, type Driver, findWorkFolder } from './drivers/driver';
-import { kubeadmDriver } from './drivers/kubeadmDriver';
-import { openShiftDriver } from './drivers/openShiftDriver';
-import { rancherDriver } from './drivers/rancherDriver';
-import { findSettings, systemdDriver } from './drivers/systemdDriver';
-import { talosDriver } from './drivers/talosDriver';
+import { distributionOf } from './distributions';
+import { findSettings } from './distributions/systemd';
+import { type Commands, check, findWorkFolder } from './drivers/driver';
 import { blanks, type NodeSetup } from './nodeSetup';
 import type { NodeStep, StepKind } from './nodeStep';
-
-const drivers: Readonly<Record<NodeSetup['system'], Driver>> = {
-  kubeadm: kubeadmDriver,
-  systemd: systemdDriver,
-  k3s: rancherDriver('k3s', distributions.k3s.service),
-  rke2: rancherDriver('rke2', distributions.rke2.service),
-  openshift: openShiftDriver,
-  talos: talosDriver,
-  other: commonDriver,
-};
 
 /**
  * Returns the commands of a step; undefined if a person has to carry it out.
  * @param run See `nameRun`. Only a step with a work folder requires it.
  */
 export function writeCommands<Kind extends StepKind>(step: NodeStep<Kind>, run = ''): Commands | undefined {
-  return drivers[step.node.system][step.kind]?.(step, run);
+  return distributionOf(step.node).driver[step.kind]?.(step, run);
 }
 
 /** Returns true if a step runs on the user's machine, and not on its node. */
 export function isLocalStep({ kind, node }: NodeStep): boolean {
-  return kind === 'rebuild' || kind === 'upload' || node.system === 'talos';
+  return kind === 'rebuild' || kind === 'upload' || !distributionOf(node).hasShell;
 }
 
 /**

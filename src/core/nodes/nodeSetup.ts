@@ -1,15 +1,16 @@
-import { type ClientFiles, type Distribution, type DistributionId, distributions } from './distributions';
-
-/** The distributions that have a driver. */
-export const systems = [
-  'kubeadm',
-  'systemd',
-  'k3s',
-  'rke2',
-  'openshift',
-  'talos',
-] as const satisfies readonly DistributionId[];
+/** The distributions that have procedures, as `--system` names them. The compiler asks for all that a new one requires. */
+export const systems = ['kubeadm', 'systemd', 'k3s', 'rke2', 'openshift', 'talos'] as const;
 export type System = (typeof systems)[number];
+
+/** Also those of which only the paths are known. */
+export type DistributionId = System | 'canonical' | 'minikube' | 'k0s' | 'microk8s' | 'kubespray';
+
+/** Paths on a node. */
+export interface ClientFiles {
+  readonly caFile?: string;
+  readonly certificateFile?: string;
+  readonly keyFile?: string;
+}
 
 /** The words that replace what is unknown. A script refuses to run until they are filled in. */
 export const blanks = {
@@ -37,22 +38,6 @@ export interface NodeSetup {
   readonly client: ClientFiles | undefined;
   /** The systemd unit that runs etcd, or the program that does. */
   readonly unit: string;
-}
-
-/** Completes what is known about a node with what is usual for its system. */
-export function assumeSetup(system: NodeSetup['system'], known: Partial<NodeSetup> = {}): NodeSetup {
-  const usual: Partial<Distribution> = system === 'other' ? {} : distributions[system];
-  return {
-    system,
-    host: known.host ?? known.name ?? '',
-    // A leading hyphen would be an option, and the other characters separate the members in `--initial-cluster`.
-    name: known.name && /^\w[^,=\s]*$/.test(known.name) ? known.name : blanks.name,
-    peerUrl: known.peerUrl && /^\w[^=\s]*$/.test(known.peerUrl) ? known.peerUrl : blanks.peerUrl,
-    dataDirectory: known.dataDirectory ?? usual.dataDirectory ?? blanks.dataDirectory,
-    endpoint: known.endpoint ?? `${usual.client ? 'https' : 'http'}://127.0.0.1:2379`,
-    client: known.client ?? usual.client,
-    unit: known.unit ?? usual.service ?? blanks.unit,
-  };
 }
 
 export type Peer = Pick<NodeSetup, 'name' | 'peerUrl'>;

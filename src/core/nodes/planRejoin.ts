@@ -1,6 +1,5 @@
 /** The steps that give a member a new copy of the data. Source: etcd.io, "Runtime reconfiguration". */
 
-import { isRancher } from './distributions';
 import { formatInitialCluster, type NodeSetup, type Peer } from './nodeSetup';
 import { type ListedAs, type NodeStep, stepsOn } from './nodeStep';
 
@@ -17,32 +16,26 @@ export interface Rejoin extends ListedAs {
   readonly clusterId?: string | undefined;
 }
 
-/** Its old files are kept beside the new ones. */
-export function planRejoin(rejoin: Rejoin): readonly NodeStep[] {
-  const { node, membership, isServing, through, clusterId, id, listedUrl } = rejoin;
+/** Returns the steps that prove that the cluster can do without a member, and save the data of one that serves. */
+export function guardRejoin({ node, membership, isServing, through, clusterId }: Rejoin): readonly NodeStep[] {
   // Beside a listed member, one other is no majority. A member that has started empty is that of its own cluster.
   const minMembers = membership === 'listed' ? 2 : 1;
-  const guards: readonly NodeStep[] = [
-    ...(isServing ? stepsOn(node, 'saveSnapshot') : []),
-    ...(isServing === false ? [{ kind: 'requireDown', node, clusterId } as const] : []),
-    { kind: 'requireMajority', node, through, minMembers, clusterId },
-  ];
-  const removal: NodeStep = { kind: 'removeMember', node, through, id, listedUrl };
-  if (isRancher(node.system)) {
-    // A server without data adds itself.
-    const preparation: readonly NodeStep[] = [...stepsOn(node, 'prepare'), { kind: 'checkRole', node, joins: true }];
-    return [...preparation, ...guards, ...stepsOn(node, 'stop'), removal, ...stepsOn(node, 'setAside', 'start')];
+  const majority: NodeStep = { kind: 'requireMajority', node, through, minMembers, clusterId };
+  if (isServing === undefined) {
+    return [majority];
   }
-  return [
-    ...stepsOn(node, 'prepare', 'provideTools', 'checkLauncher'),
-    ...guards,
-    ...stepsOn(node, 'stop'),
-    ...(membership === 'listed' ? [removal] : []),
-    ...stepsOn(node, 'setAside'),
-    ...planJoin(rejoin),
-    // The API server of kubeadm uses only the member of its own node.
-    ...(node.system === 'kubeadm' ? stepsOn(node, 'restartKubernetes') : []),
-  ];
+  return [isServing ? { kind: 'saveSnapshot', node } : { kind: 'requireDown', node, clusterId }, majority];
+}
+
+/** Returns the steps for a distribution that leaves the member list to its user. */
+export function rejoinWithEtcdctl(rejoin: Rejoin): readonly NodeStep[] {
+  const { node, membership, through, id, listedUrl } = rejoin;
+  const steps = [...stepsOn(node, 'prepare', 'provideTools', 'checkLauncher'), ...guardRejoin(rejoin)];
+  steps.push({ kind: 'stop', node });
+  if (membership === 'listed') {
+    steps.push({ kind: 'removeMember', node, through, id, listedUrl });
+  }
+  return [...steps, { kind: 'setAside', node }, ...planJoin(rejoin)];
 }
 
 /** Returns the steps with which a stopped member without data joins. */

@@ -41,38 +41,17 @@ export function chooseRevision(known: bigint, now: number): bigint {
   return known < byClock && now > clockStart ? byClock : known + byClock;
 }
 
-export function planRestore(restore: Restore): RestoreSteps {
-  const { nodes, file, needs, minRevision } = restore;
-  const [first, ...others] = nodes;
-  const upload: NodeStep = { kind: 'upload', node: first, file };
-  const prepare: readonly NodeStep[] = [...stepsOn(nodes, 'prepare'), { kind: 'checkSnapshot', node: first, ...needs }];
-  const reset: NodeStep = { kind: 'resetCluster', node: first, file };
-  const awaitMember = (node: NodeSetup): NodeStep => ({ kind: 'awaitMember', node, minRevision });
-  switch (first.system) {
-    case 'k3s':
-    case 'rke2':
-      return {
-        copy: [upload],
-        prepare: [...prepare, ...nodes.map(node => ({ kind: 'checkRole', node, joins: node !== first }) as const)],
-        stop: stepsOn(nodes, 'stop'),
-        replace: [reset, ...stepsOn(first, 'start'), awaitMember(first)],
-        join: others.flatMap(node => [...stepsOn(node, 'setAside', 'start'), awaitMember(node)]),
-      };
-    case 'openshift':
-      return { copy: [upload], prepare, stop: stepsOn(others, 'stop', 'stopApiServer', 'setAside'), replace: [reset] };
-    case 'talos':
-      return {
-        prepare: stepsOn(nodes, 'prepare'),
-        stop: stepsOn(nodes, 'setAside'),
-        replace: [reset, awaitMember(first)],
-      };
-    default:
-      return restoreEachMember(restore);
-  }
+/** Returns the steps with which a restore begins if the distribution restores one node, and lets the others join it. */
+export function prepareFirstNode({ nodes, file, needs }: Restore): Required<Pick<RestoreSteps, 'copy' | 'prepare'>> {
+  const [first] = nodes;
+  return {
+    copy: [{ kind: 'upload', node: first, file }],
+    prepare: [...stepsOn(nodes, 'prepare'), { kind: 'checkSnapshot', node: first, ...needs }],
+  };
 }
 
-/** Source: etcd.io, "Disaster recovery". */
-function restoreEachMember({ nodes, apiServers, file, needs, bump, minRevision }: Restore): RestoreSteps {
+/** Returns the steps that restore the snapshot on each node with etcdutl. Source: etcd.io, "Disaster recovery". */
+export function restoreEachMember({ nodes, apiServers, file, needs, bump, minRevision }: Restore): RestoreSteps {
   const initialCluster = formatInitialCluster(nodes);
   const onEach = (step: (node: NodeSetup) => NodeStep) => nodes.map(step);
   return {

@@ -1,7 +1,7 @@
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
-import { usualDataDirectory } from '../nodes/distributions';
-import { assumeSetup } from '../nodes/nodeSetup';
+import { assumeSetup } from '../nodes/distributions';
+import { usualDataDirectory } from '../nodes/distributions/distribution';
 import type { NodeStep } from '../nodes/nodeStep';
 import type { PlanStep } from './plan';
 

@@ -4,12 +4,13 @@ import { findRepeatedLoopback } from '../base/loopback';
 import type { ListedMember } from '../diagnosis/files/pastedOutput';
 import { parseInitialCluster } from '../diagnosis/knownMember';
 import type { LiveAnswer } from '../diagnosis/liveAnswer';
-import { kubeadmCertificates, pki } from '../nodes/drivers/kubeadmDriver';
+import { distributionOf } from '../nodes/distributions';
+import { kubeadmCertificates, pki } from '../nodes/distributions/kubeadm';
 import type { NodeCertificate } from '../nodes/nodeProfile';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../nodes/nodeStep';
 import { planJoin } from '../nodes/planRejoin';
-import { planRestore, type Restore } from '../nodes/planRestore';
+import type { Restore } from '../nodes/planRestore';
 import { addressOf, hostOf } from '../nodes/urlParts';
 import type { KeptState, RepairPlan } from './repairPlan';
 import {
@@ -67,7 +68,9 @@ export function planVerification(situation: Situation): Pick<RepairPlan, 'prepar
 /** Returns undefined if no certificate of kubeadm is expired or from a different CA. */
 export function planCertificates(situation: Situation): RepairPlan | RepairRefusal | undefined {
   const { now } = situation.diagnosis.cluster;
-  const machines = withMembers(situation.machines).filter(({ node }) => node.system === 'kubeadm');
+  const machines = withMembers(situation.machines).filter(
+    ({ node }) => distributionOf(node).certificates === 'oneByOne',
+  );
   const isExpired = ({ certificate }: NodeCertificate) => Date.parse(certificate.validTo) < now;
   const expired = machines.filter(
     ({ profile, adminExpiry = now }) => adminExpiry < now || profile.certificates.some(isExpired),
@@ -266,7 +269,7 @@ export function planNewCluster(
     stop = [],
     replace = [],
     resume = [],
-  } = planRestore({ ...data, nodes, apiServers, bump: undefined });
+  } = distributionOf(nodes[0]).planRestore({ ...data, nodes, apiServers, bump: undefined });
   const survivors = kind === 'survivors' ? listSetups(machines.filter(machine => !isFounder(machine))) : [];
   return {
     run: situation.run,

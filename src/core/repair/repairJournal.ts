@@ -5,8 +5,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { count, list, oneOf, optional, record, text } from '../base/shape';
+import { distributions } from '../nodes/distributions';
 import { nodeFolder } from '../nodes/drivers/driver';
 import { writeCommands } from '../nodes/nodeScript';
+import { systems } from '../nodes/nodeSetup';
 import { listNodes, planParts, type RepairPlan, repairKinds } from './repairPlan';
 
 export const journalFile = `${nodeFolder}/journal`;
@@ -20,9 +22,10 @@ export interface RepairJournal {
   readonly marks: readonly string[];
 }
 
+const executable = systems.filter(system => distributions[system].execution);
 const maxSteps = 500;
 const steps = list(
-  record({ kind: text(), node: record({ host: text(), name: text(), system: oneOf('kubeadm', 'systemd') }) }),
+  record({ kind: text(), node: record({ host: text(), name: text(), system: oneOf(...executable) }) }),
   maxSteps,
 );
 const planShape = record({

@@ -2,19 +2,13 @@
 
 import { X509Certificate } from 'node:crypto';
 import type { Member } from '../diagnosis/knownMember';
-import { distributions } from '../nodes/distributions';
-import {
-  adminConfiguration,
-  adminKubectl,
-  findEncryptionConfiguration,
-  manifests,
-  stoppedManifests,
-} from '../nodes/drivers/controlPlaneSteps';
+import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
+import { pki } from '../nodes/distributions/kubeadm';
+import { adminConfiguration, adminKubectl, findEncryptionConfiguration } from '../nodes/drivers/controlPlaneSteps';
 import { nodeFolder } from '../nodes/drivers/driver';
-import { pki } from '../nodes/drivers/kubeadmDriver';
 import { localClient, type NodeProfile } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
-import { assumeSetup, blanks, type NodeSetup } from '../nodes/nodeSetup';
+import { blanks, type NodeSetup } from '../nodes/nodeSetup';
 import { lockFile, lockSeconds, type NodeShell, type ScriptResult } from './nodeShell';
 import { journalFile } from './repairJournal';
 
@@ -60,10 +54,7 @@ export async function surveyMachine(
     return isSuccess ? output.trim() : '';
   };
   const isFree = (await run(`[ ! -e ${lockFile} ] || flock -w ${lockSeconds} ${lockFile} true`)).isSuccess;
-  const settings =
-    member && node.system === 'systemd'
-      ? '"$@" $(dirname "$@")'
-      : `${manifests} ${manifests}/etcd.yaml ${stoppedManifests} ${stoppedManifests}/*`;
+  const settings = distributionOf(node).execution?.settingsPaths ?? '';
   const foreign = await read(
     `find -L ${settings} ${nodeFolder} ${journalFile} -maxdepth 0 '(' ! -user root -o -perm /002 -o -perm /020 ! -group root ')' 2>/dev/null | head -n 1`,
   );
@@ -95,44 +86,32 @@ export async function readJournal(shell: NodeShell): Promise<string> {
 }
 
 function readSetup(host: string, profile: NodeProfile, member: Member | undefined): NodeSetup {
-  const { flags, launcher, distribution, hostname, dataDirectory, endpoint } = profile;
+  const { flags, hostname, dataDirectory, endpoint } = profile;
   if (!member) {
     return assumeSetup('kubeadm', { host, name: hostname });
   }
-  const isPod =
-    distribution === 'kubeadm' &&
-    [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`);
-  return assumeSetup(identifySystem(profile, isPod), {
+  const system = identifySystem(profile) ?? 'other';
+  return assumeSetup(system, {
     host,
     // Debian's unit names the member after the host.
     name: flags.get('name') ?? hostname,
     peerUrl: flags.get('initial-advertise-peer-urls') ?? 'http://localhost:2380',
     dataDirectory,
     endpoint,
-    client: isPod ? undefined : chooseClient(profile),
+    client: distributionOf({ system }).isPlainEtcd ? chooseClient(profile) : undefined,
   });
-}
-
-function identifySystem({ launcher }: NodeProfile, isPod: boolean): NodeSetup['system'] {
-  if (launcher?.kind === 'unit') {
-    return 'systemd';
-  }
-  return isPod ? 'kubeadm' : 'other';
 }
 
 function chooseClient(profile: NodeProfile): NodeSetup['client'] {
   return profile.endpoint.startsWith('https:') ? localClient(profile) : {};
 }
 
-function findDoubt(
-  node: NodeSetup,
-  { flags, processFlags, launcher, distribution = 'systemd' }: NodeProfile,
-): Machine['doubt'] {
-  if (node.system === 'other' && distribution === 'kubeadm' && launcher?.kind === 'parkedManifest' && launcher.path) {
-    return { reason: 'moved', subject: launcher.path };
-  }
-  if (node.system === 'other') {
-    return { reason: 'system', subject: launcher?.path ?? distributions[distribution].label };
+function findDoubt(node: NodeSetup, profile: NodeProfile): Machine['doubt'] {
+  const { flags, processFlags, launcher, distribution = 'systemd' } = profile;
+  const { execution } = distributionOf(node);
+  if (!execution?.isInUsualPlace(profile)) {
+    const isMoved = execution !== undefined && launcher?.kind === 'parkedManifest';
+    return { reason: isMoved ? 'moved' : 'system', subject: launcher?.path ?? distributions[distribution].label };
   }
   const values = {
     name: node.name,

@@ -10,7 +10,7 @@ import { parseEndpoints } from '../../core/etcd/endpoint';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { advertisedAddress } from '../../core/etcd/members/advertisedAddress';
 import type { TlsOptions } from '../../core/etcd/tlsMaterial';
-import { type Distribution, distributions } from '../../core/nodes/distributions';
+import { distributions } from '../../core/nodes/distributions';
 import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { ProbeOptions } from '../nodes/runProbe';
@@ -102,7 +102,7 @@ async function inquire(
 ): Promise<InquiryFile> {
   const { openEtcd } = await import('../../core/etcd');
   const transport = tunnelsOf({ endpoints: [], ssh: host }, programs);
-  const distribution: Distribution | undefined = profile?.distribution && distributions[profile.distribution];
+  const distribution = profile?.distribution && distributions[profile.distribution];
   let store: EtcdStore | undefined;
   try {
     const tls = endpoint.startsWith('https:') ? await readCredentials() : undefined;

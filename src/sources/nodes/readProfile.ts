@@ -4,8 +4,9 @@ import { second } from '../../core/diagnosis/evidence';
 import { isSignedBy, readCertificates } from '../../core/diagnosis/files/certificateFile';
 import { findHostPath, readManifest } from '../../core/diagnosis/files/manifestFile';
 import { flagsIn, isLiteral, readSettings } from '../../core/diagnosis/files/settingsFile';
-import { type ClientFiles, type Distribution, usualDataDirectory } from '../../core/nodes/distributions';
+import { type Layout, usualDataDirectory } from '../../core/nodes/distributions/distribution';
 import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '../../core/nodes/nodeProfile';
+import type { ClientFiles } from '../../core/nodes/nodeSetup';
 import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
 import type { ProbeOutput, ProbePart } from './runProbe';
 
@@ -16,7 +17,9 @@ export interface ProbedNode {
 }
 
 export function readProfile(output: ProbeOutput): ProbedNode {
-  const [known] = findDistributions(output).filter(({ id }) => id !== 'canonical' || !output.has('manifest'));
+  const [known] = findDistributions(output).filter(
+    ({ lacksStaticPods }) => !lacksStaticPods || !output.has('manifest'),
+  );
   const { launcher, settings } = findLauncher(output, known);
   const flags = readFlags(settings);
   const distribution = known?.id ?? (launcher?.kind === 'unit' ? 'systemd' : undefined);
@@ -79,7 +82,7 @@ function isOfApiServer({ text }: ProbePart): boolean {
 /** Also returns the files with the settings, the strongest first. */
 function findLauncher(
   output: ProbeOutput,
-  known: Distribution | undefined,
+  known: Layout | undefined,
 ): { launcher: Launcher | undefined; settings: readonly ProbePart[] } {
   const under = (service: string | undefined) => ({ service, state: readServiceState(output, service) });
   const manifests = output.all('manifest').filter(part => !isOfApiServer(part));
@@ -148,7 +151,7 @@ function readDatabases(output: ProbeOutput): readonly NodeDatabase[] {
 }
 
 /** The certificates of a distribution name the loopback address. Others are only sure to name the advertised one. */
-function chooseEndpoint(flags: Flags, known: Distribution | undefined): string {
+function chooseEndpoint(flags: Flags, known: Layout | undefined): string {
   const urlsIn = (name: string) =>
     (flags.get(name) ?? '').split(',').filter(url => /^https?:\/\/[\w.:[\]-]+:\d+$/.test(url));
   const listening = urlsIn('listen-client-urls').map(url => url.replace('//0.0.0.0:', '//127.0.0.1:'));

@@ -2,7 +2,8 @@
 
 import { posix } from 'node:path';
 import { type JsonObject, type JsonValue, listAt } from '../../core/kubernetes/json';
-import { type ClientFiles, distributions } from '../../core/nodes/distributions';
+import { distributions } from '../../core/nodes/distributions';
+import type { ClientFiles } from '../../core/nodes/nodeSetup';
 import { type PodPlan, podLifetimeSeconds } from '../../report/certificatePodQuestion';
 import { nameGrammar } from './kubectl';
 import { textOrEmpty } from './programs';
@@ -13,7 +14,9 @@ export type FileField = (typeof fileFields)[number];
 export const containerName = 'certificates';
 
 /** The only files that are ever mounted. kind has those of kubeadm. */
-const knownFiles = [distributions.kubeadm.client, distributions.minikube.client, distributions.rke2.client];
+const knownFiles = [distributions.kubeadm, distributions.minikube, distributions.rke2].flatMap(
+  ({ client }) => client ?? [],
+);
 
 /**
  * Returns the client files on the node of an etcd Pod; undefined unless it is the static Pod of a known distribution.

@@ -83,12 +83,11 @@ export function findDistributions(output: ProbeOutput, root = ''): typeof allDis
 /** Returns true if an API server uses the certificates of a distribution. */
 function belongsTo(
   { reach: { tls } }: FoundEtcd,
-  { id, client }: (typeof allDistributions)[number],
+  { client, certificateFolders }: (typeof allDistributions)[number],
   root: string,
 ): boolean {
   const own = posix.dirname(client?.certificateFile.slice(root.length) ?? '');
-  // Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with a separate etcd.
-  const folders = id === 'kubeadm' || id === 'kubespray' ? ['/etc/kubernetes', '/etc/ssl/etcd'] : [own];
+  const folders = certificateFolders ?? [own];
   return folders.some(each => [each, root + each].some(start => tls?.caFile?.startsWith(`${start}/`)));
 }
 

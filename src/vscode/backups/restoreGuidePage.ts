@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type * as vscode from 'vscode';
 import type { AnswerOf } from '../../capabilities/answer';
-import { isDataDirectory, restoreGuideCapability } from '../../capabilities/backups';
-import { distributions, usualDataDirectory } from '../../core/nodes/distributions';
-import type { System } from '../../core/nodes/nodeSetup';
+import { describeSystem, isDataDirectory, restoreGuideCapability } from '../../capabilities/backups';
+import { distributions } from '../../core/nodes/distributions';
+import { usualDataDirectory } from '../../core/nodes/distributions/distribution';
+import { type System, systems } from '../../core/nodes/nodeSetup';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
@@ -33,7 +33,8 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   if (!snapshot || !system) {
     return undefined;
   }
-  const dataDirectory = system === 'systemd' ? await askDataDirectory(title) : distributions[system].dataDirectory;
+  const distribution = distributions[system];
+  const dataDirectory = distribution.isPlainEtcd ? await askDataDirectory(title) : distribution.dataDirectory;
   const chosen = dataDirectory && (await chooseCluster(services, title));
   if (!chosen) {
     return undefined;
@@ -81,17 +82,10 @@ function askDataDirectory(title: string): Thenable<string | undefined> {
 }
 
 async function chooseSystem(title: string): Promise<System | undefined> {
-  const items: readonly (vscode.QuickPickItem & { readonly system: System })[] = [
-    { label: 'kubeadm', description: l10n.t('etcd in static pods'), system: 'kubeadm' },
-    {
-      label: l10n.t('systemd Service'),
-      description: l10n.t('etcd installed on the machines themselves'),
-      system: 'systemd',
-    },
-    { label: 'k3s', system: 'k3s' },
-    { label: 'RKE2', system: 'rke2' },
-    { label: 'OpenShift', system: 'openshift' },
-    { label: 'Talos', system: 'talos' },
-  ];
+  const items = systems.map(system => ({
+    label: distributions[system].label,
+    description: describeSystem(system).description,
+    system,
+  }));
   return (await showQuickPick(items, { title, placeHolder: l10n.t('Choose what runs etcd') }))?.system;
 }

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { memberChangeView } from '../../../src/capabilities/maintenance/operations/memberChangeView';
+import { assumeSetup } from '../../../src/core/nodes/distributions';
 import { launchCommand } from '../../../src/core/nodes/drivers/launchCommand';
-import { assumeSetup, type NodeSetup } from '../../../src/core/nodes/nodeSetup';
+import type { NodeSetup } from '../../../src/core/nodes/nodeSetup';
 import { type MemberChange, planMemberChange } from '../../../src/core/operations';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../support/healthFacts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { assumeSetup } from '../../../src/core/nodes/distributions';
 import { writeCommands } from '../../../src/core/nodes/nodeScript';
-import { assumeSetup } from '../../../src/core/nodes/nodeSetup';
 import { stepsOn } from '../../../src/core/nodes/nodeStep';
 import { joinExisting } from '../../../src/core/nodes/planRejoin';
 import {

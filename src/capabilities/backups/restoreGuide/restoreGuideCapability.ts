@@ -6,6 +6,7 @@ import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { hasAlarm, highestOf } from '../../../core/health/members/quorum';
+import { distributionOf } from '../../../core/nodes/distributions';
 import { systems } from '../../../core/nodes/nodeSetup';
 import { findMemberFiles } from '../../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
@@ -97,10 +98,9 @@ async function prepareRestoreGuide(
   const common = {
     ...known,
     // Beside a service, any object means that there are API servers to stop. The other systems require a whole cluster.
-    hasKubernetes:
-      known.system === 'systemd'
-        ? (await storesKubernetes(reader)) === true
-        : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
+    hasKubernetes: distributionOf(known).isPlainEtcd
+      ? (await storesKubernetes(reader)) === true
+      : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     madeAt: Date.now(),
     keyNames: samples && [...samples.keys()],
     missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile, reader)) : [],

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
-import { isRancher } from '../../../core/nodes/distributions';
-import type { System } from '../../../core/nodes/nodeSetup';
+import { distributionOf } from '../../../core/nodes/distributions';
 import { hostOf } from '../../../core/nodes/urlParts';
 import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
 import { about } from '../../../report/buttons';
@@ -19,6 +18,7 @@ import {
 import { isCutOff } from '../status/statusReport';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 import { chooseMembers, labelMember, restoreSections } from './restoreSections';
+import { describeSystem } from './systemTexts';
 
 const maxNamed = 9;
 
@@ -44,7 +44,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
       lossSection(plan),
       ...(description.isAuthEnabled ? [authSection()] : []),
       needsSection(plan),
-      ...(untried || plan.sources.length > 1 ? [] : [repairSection(plan)]),
+      ...(distributionOf(plan).execution && plan.sources.length <= 1 ? [repairSection(plan)] : []),
       ...restoreSections(plan),
     ],
     actions: [
@@ -73,6 +73,7 @@ function repairSection(plan: ClusterRestoreGuide): ReportSection {
 
 function needsSection(plan: ClusterRestoreGuide): ReportSection {
   const { system, description, cluster, keyNames = [], hasKubernetes } = plan;
+  const { isPlainEtcd, storesEncryptionKeys } = distributionOf(plan);
   const release = findRelease(description);
   const restored = chooseMembers(plan);
   const omitted = (cluster?.members ?? description.members).filter(member => !restored.includes(member));
@@ -94,7 +95,7 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
         'Its encryption keys are unknown, because not all values could be read. Run etcdscope audit on the file of the first step.',
       ),
     keyNames.length > 0 &&
-      !isRancher(system) &&
+      !storesEncryptionKeys &&
       l10n.t('An EncryptionConfiguration with these keys, and the secrets that they had then: {0}.', listed(keyNames)),
     description.alarms.length > 0 &&
       l10n.t(
@@ -102,29 +103,9 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
         listed(description.alarms.map(({ alarm }) => alarm)),
       ),
     description.downgradeTarget && l10n.t('A downgrade is enabled in the snapshot. The first step cancels it.'),
-    (hasKubernetes || system === 'systemd') && systemNeeds(system),
+    (hasKubernetes || isPlainEtcd) && describeSystem(system).needs,
   ];
   return { title: l10n.t('What It Requires'), items: items.flatMap(item => (item ? [[item]] : [])) };
-}
-
-function systemNeeds(system: System): string {
-  const token = l10n.t(
-    'The token that the cluster had then, from server/token. It decrypts the certificates in the snapshot.',
-  );
-  return {
-    kubeadm: l10n.t(
-      'On new machines, the former /etc/kubernetes/pki. Without the keys of the CAs and sa.key, no certificate or token is valid.',
-    ),
-    systemd: l10n.t(
-      'etcdctl and etcdutl 3.5.10 or newer on each machine. With TLS or users, export ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY or ETCDCTL_USER there.',
-    ),
-    k3s: token,
-    rke2: `${token} ${l10n.t('All Pods on the servers are stopped.')}`,
-    openshift: l10n.t(
-      'ssh to each node, and static_kuberesources*.tar.gz of the same backup and patch release. If one member has its data, quorum-restore.sh of 4.18 and later requires no backup.',
-    ),
-    talos: l10n.t('On new machines, the former secrets of the cluster.'),
-  }[system];
 }
 
 /** Returns why the restored cluster would fail. */
@@ -213,7 +194,7 @@ function verdict({ cluster, isCertain, system, hasKubernetes }: ClusterRestoreGu
       detail: l10n.t('Their namespaces kube-system have different uids. Choose another snapshot, or another cluster.'),
     };
   }
-  if (isCertain === undefined && !hasKubernetes && system !== 'systemd') {
+  if (isCertain === undefined && !hasKubernetes && !distributionOf({ system }).isPlainEtcd) {
     return {
       level: 'warning',
       sentence: l10n.t('No Kubernetes cluster was found in this snapshot'),

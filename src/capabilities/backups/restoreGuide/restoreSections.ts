@@ -3,25 +3,15 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
-import { assumeSetup, type System } from '../../../core/nodes/nodeSetup';
+import { assumeSetup, distributionOf } from '../../../core/nodes/distributions';
 import { type NodeStep, nameRun } from '../../../core/nodes/nodeStep';
-import {
-  chooseRevision,
-  planRestore,
-  type Restore,
-  type RestorePhase,
-  restorePhases,
-} from '../../../core/nodes/planRestore';
+import { chooseRevision, type Restore, type RestorePhase, restorePhases } from '../../../core/nodes/planRestore';
 import { hostOf } from '../../../core/nodes/urlParts';
 import { findRelease, type SnapshotMember } from '../../../core/snapshot/survey/fileFacts';
 import { printPhases } from '../../../report/printSteps';
 import { prose, type ReportSection } from '../../../report/reportView';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
-
-interface PhaseText {
-  readonly title: string;
-  readonly text: string;
-}
+import { describeSystem, type PhaseText } from './systemTexts';
 
 /** Returns a section for each phase, with a block for each machine. */
 export function restoreSections(guide: ClusterRestoreGuide): readonly ReportSection[] {
@@ -33,16 +23,17 @@ export function restoreSections(guide: ClusterRestoreGuide): readonly ReportSect
   const bump = minRevision - revision;
   const isRebuilt = !isUsableAsItIs(guide);
   const file = join(folder, isRebuilt ? `restore-${run}.db` : fileName);
-  const steps = planRestore({
+  const distribution = distributionOf(guide);
+  const steps = distribution.planRestore({
     nodes,
-    apiServers: hasKubernetes || system === 'kubeadm' ? nodes : [],
+    apiServers: hasKubernetes || !distribution.isPlainEtcd ? nodes : [],
     file,
     needs: { bytes, release: findRelease(description), keyNames },
     bump: isRebuilt ? undefined : bump,
     minRevision,
   });
   const rebuilding: NodeStep = { kind: 'rebuild', node: nodes[0], file, sources, bump };
-  const texts = { ...phaseTexts(guide), ...systemTexts(system) };
+  const texts = { ...phaseTexts(guide), ...describeSystem(system).phases };
   const phases = [
     { ...rebuildText(guide), steps: isRebuilt ? [rebuilding] : [] },
     ...restorePhases.map(phase => ({
@@ -66,7 +57,7 @@ export function restoreSections(guide: ClusterRestoreGuide): readonly ReportSect
 /** Only etcdutl raises the revision, and etcd 3.4 has none. Alarms and a downgrade would be restored too. */
 function isUsableAsItIs({ system, isPlainFile, description }: ClusterRestoreGuide): boolean {
   const { digest, alarms, downgradeTarget } = description;
-  const hasEtcdutl = (system === 'kubeadm' || system === 'systemd') && findRelease(description) !== '3.4';
+  const hasEtcdutl = distributionOf({ system }).raisesRevision && findRelease(description) !== '3.4';
   return hasEtcdutl && isPlainFile && digest === 'right' && alarms.length === 0 && downgradeTarget === undefined;
 }
 
@@ -91,7 +82,7 @@ function assumeNodes(guide: ClusterRestoreGuide): Restore['nodes'] {
         name: /^\w[^,=\s]*$/.test(labelMember(member)) ? labelMember(member) : `member-${index + 1}`,
         peerUrl: peerUrls.filter(url => !url.includes(',')).join(),
         dataDirectory,
-        endpoint: system === 'systemd' ? clientUrls[0] : undefined,
+        endpoint: distributionOf({ system }).isPlainEtcd ? clientUrls[0] : undefined,
       });
     },
   );
@@ -120,7 +111,10 @@ function phaseTexts({ hasKubernetes, system }: ClusterRestoreGuide): Readonly<Re
       title: l10n.t('Prepare and check each machine'),
       text: l10n.t('This keeps a copy of the logs, and checks what the restore requires. etcd keeps running.'),
     },
-    stop: { title: l10n.t('Stop every member'), text: system === 'systemd' ? `${ifReady} ${clients}` : ifReady },
+    stop: {
+      title: l10n.t('Stop every member'),
+      text: distributionOf({ system }).isPlainEtcd ? `${ifReady} ${clients}` : ifReady,
+    },
     replace: {
       title: l10n.t('Start with the restored data'),
       text: `${ifReady} ${l10n.t('The old data is kept. Delete it only when everything works again.')}`,
@@ -137,31 +131,10 @@ function phaseTexts({ hasKubernetes, system }: ClusterRestoreGuide): Readonly<Re
   };
 }
 
-function systemTexts(system: System): Partial<Record<RestorePhase, PhaseText>> {
-  if (system !== 'talos') {
-    return {};
-  }
-  return {
-    prepare: {
-      title: l10n.t('Copy the data and the log of each node'),
-      text: l10n.t('The next step deletes both. For a new machine, skip this step and the next one.'),
-    },
-    stop: {
-      title: l10n.t('Wipe each node'),
-      text: l10n.t(
-        'Unless etcd has its own partition, this **deletes all of /var**: also local volumes, images and logs. Save those first. Continue only if both steps before have succeeded.',
-      ),
-    },
-    replace: { title: l10n.t('Restore the first node'), text: l10n.t('The others join automatically.') },
-  };
-}
-
 function lastTexts({ system, hasKubernetes }: ClusterRestoreGuide): readonly PhaseText[] {
-  if (system === 'openshift') {
-    const text = l10n.t(
-      'Follow "Restoring to a previous cluster state" for your release, after cluster-restore.sh. Since 4.18: turn off the quorum guard, run `oc adm wait-for-stable-cluster`, and turn it on again.',
-    );
-    return [{ title: l10n.t('Roll out the control plane again'), text }];
+  const { lastStep } = describeSystem(system);
+  if (lastStep) {
+    return [lastStep];
   }
   const text = l10n.t('The raised revision makes them list their objects again. Restart any that keeps old state.');
   return hasKubernetes ? [{ title: l10n.t('Check the kubelets and the operators'), text }] : [];

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import { visible } from '../../../core/base/visible';
-import { distributions } from '../../../core/nodes/distributions';
+import { findServerFolder } from '../../../core/nodes/distributions/rancher';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText } from '../../../report/messageText';
 
@@ -259,7 +259,7 @@ function copyToken(): readonly string[] {
         'k3s and RKE2 cannot restore a snapshot on a new machine without the token of the cluster. It is saved beside the snapshot, for root only. Whoever has both can read the keys of the cluster.',
       ),
     ),
-    `for token in ${distributions.k3s.serverFolder}/token ${distributions.rke2.serverFolder}/token; do`,
+    `for token in ${findServerFolder('k3s')}/token ${findServerFolder('rke2')}/token; do`,
     '  [ ! -s "$token" ] || {',
     '    cat "$token" >"$snapshot.token"',
     '    copy_off_machine "$PWD/$snapshot.token" || fail "the token of the cluster could not be copied off this machine"',

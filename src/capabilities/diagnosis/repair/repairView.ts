@@ -3,6 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
+import { distributionOf } from '../../../core/nodes/distributions';
 import { nodeFolder } from '../../../core/nodes/drivers/driver';
 import type { Peer } from '../../../core/nodes/nodeSetup';
 import type { RepairPlan } from '../../../core/repair/repairPlan';
@@ -259,7 +260,7 @@ export function planSections(survey: Survey, chosen: ChosenRun): readonly Report
     !isUndo(run) && steps.length > 0 && keptFilesText(plan),
     plan.kept &&
       isNew &&
-      withMembers(survey.machines).some(({ node }) => node.system === 'systemd') &&
+      withMembers(survey.machines).some(({ node }) => distributionOf(node).isPlainEtcd) &&
       l10n.t(
         'Clients on other machines keep running. Name the machines of API servers with --ssh too, or restart them afterwards.',
       ),

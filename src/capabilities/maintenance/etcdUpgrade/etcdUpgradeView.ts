@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { HealthCheck } from '../../../core/health/healthReport';
-import { assumeSetup } from '../../../core/nodes/nodeSetup';
+import { assumeSetup } from '../../../core/nodes/distributions';
 import type { EtcdUpgradeReport } from '../../../core/operations';
 import type { PlainButton } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';

@@ -6,7 +6,8 @@ import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellWord';
 import type { EtcdReader } from '../../../core/etcd';
 import { collectMembers } from '../../../core/health/members/collectMembers';
-import { allDistributions, type DistributionId, distributions, isRancher } from '../../../core/nodes/distributions';
+import { allDistributions, distributions } from '../../../core/nodes/distributions';
+import type { DistributionId } from '../../../core/nodes/nodeSetup';
 
 export interface LogCopy {
   /** Packs the log on the node, and writes the archive to this machine. */
@@ -52,16 +53,16 @@ export function copyCommand(
   member: string | undefined,
   host: string | undefined,
 ): string {
-  // k3s and RKE2 add a suffix to the name of the node.
-  const node = isRancher(distribution) ? member?.replace(/-[0-9a-f]{8}$/, '') : member;
-  const directory = distribution ? distributions[distribution].dataDirectory : 'DATA_DIRECTORY';
+  const layout = distribution && distributions[distribution];
+  const node = layout?.memberSuffix ? member?.replace(layout.memberSuffix, '') : member;
+  const directory = layout?.dataDirectory ?? 'DATA_DIRECTORY';
   const pack = (excluded: string) => `tar -C ${directory} -cz --exclude=${excluded} member/snap member/wal`;
   // Anything else could be an option of ssh. The names of members are free text, and `default` is that of a member without one.
   const target = node !== undefined && node !== 'default' && /^[a-z0-9][a-z0-9.-]*$/i.test(node) ? node : 'NODE';
-  if (host === undefined && distribution === 'openshift') {
+  if (host === undefined && layout?.reachNode) {
     // No shell on the node removes the quotes that cmd passes on.
     const excluded = usesPowerShell() ? '*.tmp' : "'*.tmp'";
-    return keepingBytes(`oc debug node/${target} -- chroot /host ${pack(excluded)} > member.tgz`);
+    return keepingBytes(`${layout.reachNode(target)} ${pack(excluded)} > member.tgz`);
   }
   const destination = host === undefined ? target : `ssh://${host}`;
   const remote = `sudo ${pack("'*.tmp'")}`;

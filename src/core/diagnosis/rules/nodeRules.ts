@@ -2,7 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import { textAt } from '../../kubernetes/json';
-import { distributions } from '../../nodes/distributions';
+import { manifests } from '../../nodes/drivers/controlPlaneSteps';
 import type { NodeCertificate } from '../../nodes/nodeProfile';
 import { hostOf } from '../../nodes/urlParts';
 import { folderOf } from '../bundleLayouts';
@@ -99,7 +99,6 @@ export const missingManifest: Rule = ({ members }) =>
     if (!isComplete || isRunning !== false || launcher?.service !== 'kubelet' || launcher.kind === 'manifest') {
       return [];
     }
-    const { manifests } = distributions.kubeadm;
     const listing = factOnNode(member, manifests, member.node?.manifests.map(baseName).join(' '));
     return [certain('manifest-missing', [member], [absenceOf(member), listing], { subject: launcher.path })];
   });

@@ -1,10 +1,9 @@
 /** The steps for the programs of Kubernetes on a node, which can be static Pods or units, whatever runs etcd. */
 
 import { shellWord } from '../../base/shellWord';
-import { distributions } from '../distributions';
 import { type Commands, check, type Driver, patience, waitUntil } from './driver';
 
-export const { manifests } = distributions.kubeadm;
+export const manifests = '/etc/kubernetes/manifests';
 /** The kubelet reads every file in its folder, so a manifest waits outside of it. */
 export const stoppedManifests = '/etc/kubernetes/stopped';
 export const adminConfiguration = '/etc/kubernetes/admin.conf';

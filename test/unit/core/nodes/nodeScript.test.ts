@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { assumeSetup, distributionOf } from '../../../../src/core/nodes/distributions';
 import { check, waitUntil } from '../../../../src/core/nodes/drivers/driver';
 import { writeCommands, writeScript } from '../../../../src/core/nodes/nodeScript';
-import { assumeSetup, blanks, type NodeSetup, systems } from '../../../../src/core/nodes/nodeSetup';
+import { blanks, type NodeSetup, systems } from '../../../../src/core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '../../../../src/core/nodes/nodeStep';
-import { planRejoin } from '../../../../src/core/nodes/planRejoin';
-import { chooseRevision, planRestore } from '../../../../src/core/nodes/planRestore';
+import { chooseRevision } from '../../../../src/core/nodes/planRestore';
 import { printSteps } from '../../../../src/report/printSteps';
 import { skip } from '../../../support/skip';
 
@@ -21,8 +21,10 @@ function allSteps(system: NodeSetup['system'], text = 'a'): readonly NodeStep[] 
   const needs = { bytes: 1, release: '3.6', keyNames: [text] };
   const through = [text, 'b'];
   return [
-    ...Object.values(planRestore({ nodes, apiServers: nodes, file: text, needs, bump: 1n, minRevision: 1n })).flat(),
-    ...planRejoin({ node, membership: 'listed', isServing: false, through, others: nodes }),
+    ...Object.values(
+      distributionOf(node).planRestore({ nodes, apiServers: nodes, file: text, needs, bump: 1n, minRevision: 1n }),
+    ).flat(),
+    ...distributionOf(node).planRejoin({ node, membership: 'listed', isServing: false, through, others: nodes }),
     ...stepsOn(node, 'restart', 'keepCertificates', 'grantData', 'alignFlags', 'renewCertificates', 'saveSnapshot'),
     { kind: 'issueCertificate', node, role: 'peer' },
     { kind: 'changeAddress', node, from: '10.0.0.1' },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
+import { assumeSetup } from '../../../../src/core/nodes/distributions';
 import { launchCommand } from '../../../../src/core/nodes/drivers/launchCommand';
-import { assumeSetup } from '../../../../src/core/nodes/nodeSetup';
 import { type MemberChange, planMemberChange, votesOf } from '../../../../src/core/operations';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
 

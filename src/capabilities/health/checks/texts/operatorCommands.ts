@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckId, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+import { assumeSetup } from '../../../../core/nodes/distributions';
 import { writeCommands } from '../../../../core/nodes/nodeScript';
-import { assumeSetup, type System } from '../../../../core/nodes/nodeSetup';
+import type { System } from '../../../../core/nodes/nodeSetup';
 import type { CertificateRole } from '../../../../core/nodes/nodeStep';
 import { patient } from '../../../../report/etcdctlCommand';
 import type { Cluster } from './checkText';

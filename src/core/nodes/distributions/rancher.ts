@@ -4,13 +4,23 @@
  */
 
 import { shellWord } from '../../base/shellWord';
-import { commonDriver, createWorkFolder, requireStopped } from './commonDriver';
-import { check, type Driver, patience, snapshotFile, waitUntil } from './driver';
+import { commonDriver, createWorkFolder, requireStopped } from '../drivers/commonDriver';
+import { check, type Driver, patience, snapshotFile, waitUntil } from '../drivers/driver';
+import type { NodeSetup } from '../nodeSetup';
+import { type NodeStep, stepsOn } from '../nodeStep';
+import { guardRejoin, type Rejoin } from '../planRejoin';
+import { prepareFirstNode, type Restore, type RestoreSteps } from '../planRestore';
+import { clientIn, type Distribution, type Layout } from './distribution';
 
 /** The folders above the data directory. `db` also has the snapshots of the server. */
 const [databaseFolder, serverFolder] = [`\${data%/etcd}`, `\${data%/db/etcd}`];
 
-export function rancherDriver(program: 'k3s' | 'rke2', unit: string): Driver {
+type Program = 'k3s' | 'rke2';
+
+/** The name of a member is that of its Node, with a suffix. */
+const memberSuffix = /-[\da-f]{8}$/;
+
+function createDriver(program: Program, unit: string): Driver {
   const configuration = `/etc/rancher/${program}`;
   const hasSetting = (name: string) =>
     `grep -rqsE --include='*.y*ml' --exclude=${program}.yaml "^( *.${name}.|${name}):" ${configuration}`;
@@ -66,9 +76,9 @@ export function rancherDriver(program: 'k3s' | 'rke2', unit: string): Driver {
     ],
     start: () => [`systemctl start ${unit}`],
     restart: () => [`systemctl restart ${unit}`],
-    // A controller removes the member of a Node that is deleted. The name of a member is that of its Node, with a suffix.
+    // A controller removes the member of a Node that is deleted.
     removeMember: ({ node, through }) => [
-      `${kubectlAt(through[0])} delete node ${shellWord(node.name.replace(/-[\da-f]{8}$/, ''))} --ignore-not-found --timeout=2m`,
+      `${kubectlAt(through[0])} delete node ${shellWord(node.name.replace(memberSuffix, ''))} --ignore-not-found --timeout=2m`,
     ],
     renewCertificates: () => [`systemctl stop ${unit}`, `${program} certificate rotate`, `systemctl start ${unit}`],
     awaitMember: ({ minRevision }) => [
@@ -84,3 +94,70 @@ export function rancherDriver(program: 'k3s' | 'rke2', unit: string): Driver {
     ],
   };
 }
+
+function planRestore(restore: Restore): RestoreSteps {
+  const { nodes, file, minRevision } = restore;
+  const [first, ...others] = nodes;
+  const { copy, prepare } = prepareFirstNode(restore);
+  const start = (node: NodeSetup): readonly NodeStep[] => [
+    { kind: 'start', node },
+    { kind: 'awaitMember', node, minRevision },
+  ];
+  return {
+    copy,
+    prepare: [...prepare, ...nodes.map((node): NodeStep => ({ kind: 'checkRole', node, joins: node !== first }))],
+    stop: stepsOn(nodes, 'stop'),
+    replace: [{ kind: 'resetCluster', node: first, file }, ...start(first)],
+    join: others.flatMap(node => [...stepsOn(node, 'setAside'), ...start(node)]),
+  };
+}
+
+/** A server without data adds itself. */
+function planRejoin(rejoin: Rejoin): readonly NodeStep[] {
+  const { node, through, id, listedUrl } = rejoin;
+  return [
+    { kind: 'prepare', node },
+    { kind: 'checkRole', node, joins: true },
+    ...guardRejoin(rejoin),
+    { kind: 'stop', node },
+    { kind: 'removeMember', node, through, id, listedUrl },
+    ...stepsOn(node, 'setAside', 'start'),
+  ];
+}
+
+export function findServerFolder(program: Program): string {
+  return `/var/lib/rancher/${program}/server`;
+}
+
+function define(program: Program, layout: Required<Pick<Layout, 'label' | 'service' | 'keyPrefix'>>): Distribution {
+  const folder = findServerFolder(program);
+  return {
+    ...layout,
+    dataDirectory: `${folder}/db/etcd`,
+    settingsFiles: [`${folder}/db/etcd/config`],
+    client: clientIn(`${folder}/tls/etcd`, 'server-ca.crt', 'client'),
+    memberSuffix,
+    isRecognized: ({ dataDirectory, programs }) =>
+      dataDirectory.includes(`/rancher/${program}/`) || programs.includes(program),
+    driver: createDriver(program, layout.service),
+    planRestore,
+    planRejoin,
+    execution: undefined,
+    isTried: false,
+    hasShell: true,
+    startedBy: 'program',
+    isPlainEtcd: false,
+    managesMembers: true,
+    certificates: 'withRestart',
+    raisesRevision: false,
+    storesEncryptionKeys: true,
+  };
+}
+
+export const k3s = define('k3s', { label: 'k3s', service: 'k3s', keyPrefix: '/registry/k3s.cattle.io/' });
+
+export const rke2 = define('rke2', {
+  label: 'RKE2',
+  service: 'rke2-server',
+  keyPrefix: '/registry/helm.cattle.io/helmcharts/kube-system/rke2',
+});

@@ -1,11 +1,14 @@
 /** etcd as a unit of systemd. Its settings can be flags, variables or a configuration file, so they are looked up on the node. */
 
 import { shellWord } from '../../base/shellWord';
+import { checkRelease, commonDriver, createWorkFolder, requireStopped } from '../drivers/commonDriver';
+import { checkKeyNames, controlPlaneSteps } from '../drivers/controlPlaneSteps';
+import { type Commands, check, type Driver, isSimpleFlag } from '../drivers/driver';
 import { blanks, type NodeSetup } from '../nodeSetup';
+import { rejoinWithEtcdctl } from '../planRejoin';
+import { restoreEachMember } from '../planRestore';
 import { hostOf } from '../urlParts';
-import { checkRelease, commonDriver, createWorkFolder, requireStopped } from './commonDriver';
-import { checkKeyNames, controlPlaneSteps } from './controlPlaneSteps';
-import { type Commands, check, type Driver, isSimpleFlag } from './driver';
+import { type Distribution, usualDataDirectory } from './distribution';
 
 const show = ({ unit }: NodeSetup, properties: string) => `systemctl show ${shellWord(unit)} -p ${properties} --value`;
 const dropIns = ({ unit }: NodeSetup) => shellWord(`/etc/systemd/system/${unit}.service.d`);
@@ -57,7 +60,7 @@ function setFlag(node: NodeSetup, [flag, value]: readonly [string, string | null
 /** For root, the name is empty, and `chown :` changes nothing. */
 const unitOwner = (node: NodeSetup) => `"$(${show(node, 'User')})":`;
 
-export const systemdDriver: Driver = {
+const driver: Driver = {
   ...commonDriver,
   ...controlPlaneSteps,
   prepare: ({ node }) => [
@@ -134,3 +137,23 @@ function launch({ unit }: NodeSetup, verb: 'start' | 'restart'): Commands {
     `systemctl ${verb} --no-block ${shellWord(unit)}`,
   ];
 }
+
+export const systemd: Distribution = {
+  label: 'systemd',
+  dataDirectory: usualDataDirectory,
+  service: 'etcd',
+  settingsFiles: ['/etc/default/etcd', '/etc/etcd/etcd*.conf', '/etc/etcd/etcd*.env', '/etc/etcd/etcd*.y*ml'],
+  isRecognized: ({ hasUnit }) => hasUnit,
+  driver,
+  planRestore: restoreEachMember,
+  planRejoin: rejoinWithEtcdctl,
+  execution: { settingsPaths: '"$@" $(dirname "$@")', isInUsualPlace: () => true },
+  isTried: true,
+  hasShell: true,
+  startedBy: 'unit',
+  isPlainEtcd: true,
+  managesMembers: false,
+  certificates: 'byHand',
+  raisesRevision: true,
+  storesEncryptionKeys: false,
+};

@@ -1,10 +1,7 @@
 /** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
 
 import { shellWord } from '../../base/shellWord';
-import { blanks, type NodeSetup } from '../nodeSetup';
-import type { CertificateRole } from '../nodeStep';
-import { hostOf } from '../urlParts';
-import { checkRelease, commonDriver, createWorkFolder, isStopped } from './commonDriver';
+import { checkRelease, commonDriver, createWorkFolder, isStopped } from '../drivers/commonDriver';
 import {
   checkKeyNames,
   controlPlaneSteps,
@@ -15,8 +12,15 @@ import {
   returnManifest,
   signalAll,
   stoppedManifests,
-} from './controlPlaneSteps';
-import { type Commands, check, type Driver, isSimpleFlag, patience, waitUntil } from './driver';
+} from '../drivers/controlPlaneSteps';
+import { type Commands, check, type Driver, isSimpleFlag, patience, waitUntil } from '../drivers/driver';
+import { blanks, type NodeSetup } from '../nodeSetup';
+import type { CertificateRole } from '../nodeStep';
+import { stepsOn } from '../nodeStep';
+import { rejoinWithEtcdctl } from '../planRejoin';
+import { restoreEachMember } from '../planRestore';
+import { hostOf } from '../urlParts';
+import { clientIn, type Distribution, kubeadmCertificateFolders, usualDataDirectory } from './distribution';
 
 export const pki = '/etc/kubernetes/pki';
 
@@ -71,7 +75,7 @@ function writeConfiguration({ name, peerUrl }: NodeSetup, ...lines: readonly str
   ];
 }
 
-export const kubeadmDriver: Driver = {
+const driver: Driver = {
   ...commonDriver,
   ...controlPlaneSteps,
   prepare: ({ node }) => [
@@ -174,4 +178,33 @@ export const kubeadmDriver: Driver = {
   },
   // The container runtime is asked, because the API server may be down if its etcd is.
   showState: () => ['crictl ps --all --name etcd', 'journalctl --unit kubelet --since=-15min --no-pager | tail -n 50'],
+};
+
+export const kubeadm: Distribution = {
+  label: 'kubeadm',
+  dataDirectory: usualDataDirectory,
+  service: 'kubelet',
+  manifests,
+  client: clientIn(`${pki}/etcd`, 'ca.crt', 'healthcheck-client'),
+  certificateFolders: kubeadmCertificateFolders,
+  keyPrefix: '/registry/configmaps/kube-system/kubeadm-config',
+  // kubeadm also issues the certificates of an etcd that runs as a unit.
+  isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${pki}/etcd/`) && !hasUnit,
+  driver,
+  planRestore: restoreEachMember,
+  // Its API server uses only the member of its own node.
+  planRejoin: rejoin => [...rejoinWithEtcdctl(rejoin), ...stepsOn(rejoin.node, 'restartKubernetes')],
+  execution: {
+    settingsPaths: `${manifests} ${manifests}/etcd.yaml ${stoppedManifests} ${stoppedManifests}/*`,
+    isInUsualPlace: ({ launcher }) =>
+      [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`),
+  },
+  isTried: true,
+  hasShell: true,
+  startedBy: 'kubelet',
+  isPlainEtcd: false,
+  managesMembers: false,
+  certificates: 'oneByOne',
+  raisesRevision: true,
+  storesEncryptionKeys: false,
 };

@@ -1,14 +1,17 @@
 /** Talos has no shell, so these commands run on the user's machine. Not run on it. Source: siderolabs/talos, "Disaster Recovery". */
 
 import { shellWord } from '../../base/shellWord';
+import { commonDriver } from '../drivers/commonDriver';
+import { check, type Driver, patience, waitUntil } from '../drivers/driver';
 import type { NodeSetup } from '../nodeSetup';
-import { commonDriver } from './commonDriver';
-import { check, type Driver, patience, waitUntil } from './driver';
+import { stepsOn } from '../nodeStep';
+import { rejoinWithEtcdctl } from '../planRejoin';
+import { type Distribution, usualDataDirectory } from './distribution';
 
 const talosctl = ({ host }: NodeSetup) => `talosctl --nodes=${shellWord(host)}`;
 const copyFolder = ({ name }: NodeSetup) => `"etcd-$run-"${shellWord(name.replaceAll('/', '_'))}`;
 
-export const talosDriver: Driver = {
+const driver: Driver = {
   rebuild: commonDriver.rebuild,
   prepare: ({ node }) => [
     check(`${talosctl(node)} get machinetype | grep -qw controlplane`, 'The type of each node must be controlplane.'),
@@ -32,4 +35,29 @@ export const talosDriver: Driver = {
   awaitMember: ({ node }) => [
     waitUntil(patience.start, `${talosctl(node)} etcd members`, 'The member does not serve.'),
   ],
+};
+
+export const talos: Distribution = {
+  label: 'Talos',
+  dataDirectory: usualDataDirectory,
+  isRecognized: () => false,
+  driver,
+  planRestore: ({ nodes, file, minRevision }) => ({
+    prepare: stepsOn(nodes, 'prepare'),
+    stop: stepsOn(nodes, 'setAside'),
+    replace: [
+      { kind: 'resetCluster', node: nodes[0], file },
+      { kind: 'awaitMember', node: nodes[0], minRevision },
+    ],
+  }),
+  planRejoin: rejoinWithEtcdctl,
+  execution: undefined,
+  isTried: false,
+  hasShell: false,
+  startedBy: 'program',
+  isPlainEtcd: false,
+  managesMembers: true,
+  certificates: 'byHand',
+  raisesRevision: false,
+  storesEncryptionKeys: false,
 };

@@ -1,12 +1,16 @@
 /** OpenShift, with the scripts of its operator. Not run on it. Source: openshift/cluster-etcd-operator, bindata/etcd, releases 4.14 to 4.18. */
 
-import { commonDriver, createWorkFolder, isStopped } from './commonDriver';
-import { parkManifest } from './controlPlaneSteps';
-import { check, type Driver, patience, waitUntil } from './driver';
+import { commonDriver, createWorkFolder, isStopped } from '../drivers/commonDriver';
+import { parkManifest } from '../drivers/controlPlaneSteps';
+import { check, type Driver, patience, waitUntil } from '../drivers/driver';
+import { stepsOn } from '../nodeStep';
+import { rejoinWithEtcdctl } from '../planRejoin';
+import { prepareFirstNode } from '../planRestore';
+import { type Distribution, usualDataDirectory } from './distribution';
 
 const scripts = '/usr/local/bin';
 
-export const openShiftDriver: Driver = {
+const driver: Driver = {
   rebuild: commonDriver.rebuild,
   upload: commonDriver.upload,
   prepare: () => [
@@ -36,4 +40,31 @@ export const openShiftDriver: Driver = {
     '[ ! -e /var/lib/etcd-backup/member ] || mv -T /var/lib/etcd-backup/member "$work/earlier-member"',
     `${scripts}/cluster-restore.sh "$work"`,
   ],
+};
+
+export const openshift: Distribution = {
+  label: 'OpenShift',
+  dataDirectory: usualDataDirectory,
+  keyPrefix: '/kubernetes.io/',
+  reachNode: node => `oc debug node/${node} -- chroot /host`,
+  isRecognized: () => false,
+  driver,
+  planRestore: restore => {
+    const [first, ...others] = restore.nodes;
+    return {
+      ...prepareFirstNode(restore),
+      stop: stepsOn(others, 'stop', 'stopApiServer', 'setAside'),
+      replace: [{ kind: 'resetCluster', node: first, file: restore.file }],
+    };
+  },
+  planRejoin: rejoinWithEtcdctl,
+  execution: undefined,
+  isTried: false,
+  hasShell: true,
+  startedBy: 'kubelet',
+  isPlainEtcd: false,
+  managesMembers: true,
+  certificates: 'byHand',
+  raisesRevision: false,
+  storesEncryptionKeys: false,
 };

@@ -1,0 +1,71 @@
+/** The sentences of each distribution. */
+
+import * as l10n from '@vscode/l10n';
+import type { System } from '../../../core/nodes/nodeSetup';
+import type { RestorePhase } from '../../../core/nodes/planRestore';
+
+export interface PhaseText {
+  readonly title: string;
+  readonly text: string;
+}
+
+export interface SystemText {
+  /** Beside its name in a list. */
+  readonly description?: string;
+  /** What a restore requires besides the snapshot. */
+  readonly needs: string;
+  /** They replace the usual texts of a restore. */
+  readonly phases?: Partial<Record<RestorePhase, PhaseText>>;
+  readonly lastStep?: PhaseText;
+}
+
+export function describeSystem(system: System): SystemText {
+  return systemTexts[system]();
+}
+
+const tokenText = () =>
+  l10n.t('The token that the cluster had then, from server/token. It decrypts the certificates in the snapshot.');
+
+const systemTexts: Readonly<Record<System, () => SystemText>> = {
+  kubeadm: () => ({
+    description: l10n.t('etcd in static pods'),
+    needs: l10n.t(
+      'On new machines, the former /etc/kubernetes/pki. Without the keys of the CAs and sa.key, no certificate or token is valid.',
+    ),
+  }),
+  systemd: () => ({
+    description: l10n.t('etcd installed on the machines themselves'),
+    needs: l10n.t(
+      'etcdctl and etcdutl 3.5.10 or newer on each machine. With TLS or users, export ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY or ETCDCTL_USER there.',
+    ),
+  }),
+  k3s: () => ({ needs: tokenText() }),
+  rke2: () => ({ needs: `${tokenText()} ${l10n.t('All Pods on the servers are stopped.')}` }),
+  openshift: () => ({
+    needs: l10n.t(
+      'ssh to each node, and static_kuberesources*.tar.gz of the same backup and patch release. If one member has its data, quorum-restore.sh of 4.18 and later requires no backup.',
+    ),
+    lastStep: {
+      title: l10n.t('Roll out the control plane again'),
+      text: l10n.t(
+        'Follow "Restoring to a previous cluster state" for your release, after cluster-restore.sh. Since 4.18: turn off the quorum guard, run `oc adm wait-for-stable-cluster`, and turn it on again.',
+      ),
+    },
+  }),
+  talos: () => ({
+    needs: l10n.t('On new machines, the former secrets of the cluster.'),
+    phases: {
+      prepare: {
+        title: l10n.t('Copy the data and the log of each node'),
+        text: l10n.t('The next step deletes both. For a new machine, skip this step and the next one.'),
+      },
+      stop: {
+        title: l10n.t('Wipe each node'),
+        text: l10n.t(
+          'Unless etcd has its own partition, this **deletes all of /var**: also local volumes, images and logs. Save those first. Continue only if both steps before have succeeded.',
+        ),
+      },
+      replace: { title: l10n.t('Restore the first node'), text: l10n.t('The others join automatically.') },
+    },
+  }),
+};

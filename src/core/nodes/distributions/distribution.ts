@@ -1,0 +1,93 @@
+/** What etcdscope knows about one way to run etcd. Callers ask for a trait, and never for a name. */
+
+import type { Driver } from '../drivers/driver';
+import type { NodeProfile } from '../nodeProfile';
+import type { ClientFiles } from '../nodeSetup';
+import type { NodeStep } from '../nodeStep';
+import type { Rejoin } from '../planRejoin';
+import type { Restore, RestoreSteps } from '../planRestore';
+
+/** Where a distribution keeps its etcd, according to its documentation. A probe of a node says what is really there. */
+export interface Layout {
+  readonly label: string;
+  readonly dataDirectory: string;
+  /** The systemd unit that starts etcd, or the kubelet that does. */
+  readonly service?: string;
+  /** The folder of the static Pods, if etcd is one. */
+  readonly manifests?: string;
+  /** Files with settings of etcd, as patterns of the shell. */
+  readonly settingsFiles?: readonly string[];
+  /** NODE stands for the short host name. */
+  readonly client?: Required<ClientFiles>;
+  /** The folders of the certificates that its API servers use. Defaults to that of `client`. */
+  readonly certificateFolders?: readonly string[];
+  /** True if it has the certificates of a different distribution, so that only the lack of static Pods identifies it. */
+  readonly lacksStaticPods?: boolean;
+  /** Defaults to 2379. */
+  readonly clientPort?: number;
+  /** A prefix of keys that every cluster of this distribution has. */
+  readonly keyPrefix?: string;
+  /** What it appends to the name of a node to name its member. */
+  readonly memberSuffix?: RegExp;
+  /** Returns what precedes a command for a node, if people do not use ssh. */
+  readonly reachNode?: (node: string) => string;
+}
+
+/** What logs and files show of a member whose node was not probed. */
+export interface MemberTraces {
+  /** Both are empty if they are unknown. */
+  readonly dataDirectory: string;
+  readonly certificateFile: string;
+  /** The programs that have logged its lines. */
+  readonly programs: readonly (string | undefined)[];
+  readonly hasUnit: boolean;
+}
+
+/** What `repair` requires to carry out steps on a node. */
+export interface Execution {
+  /** The files and folders from which its steps take paths, as words of the shell. Only root may be able to change them. */
+  readonly settingsPaths: string;
+  /** Returns false if the member is not started from the place that the steps change. */
+  isInUsualPlace(profile: NodeProfile): boolean;
+}
+
+/** A distribution with procedures. Each member is required, so that a new one does not compile until all is decided. */
+export interface Distribution extends Layout {
+  isRecognized(traces: MemberTraces): boolean;
+  readonly driver: Driver;
+  planRestore(restore: Restore): RestoreSteps;
+  /** Returns the steps that give a member a new copy of the data. Its old files are kept. */
+  planRejoin(rejoin: Rejoin): readonly NodeStep[];
+  /** Undefined if its steps are only printed. */
+  readonly execution: Execution | undefined;
+  /** False if its steps follow its documentation, and were never run on it. */
+  readonly isTried: boolean;
+  /** False if its steps run on the user's machine. */
+  readonly hasShell: boolean;
+  /** What starts and stops etcd. A `program` is that of the distribution. */
+  readonly startedBy: 'kubelet' | 'unit' | 'program' | 'unknown';
+  /** True if the user chooses its paths, endpoints and certificates, and it need not serve Kubernetes. */
+  readonly isPlainEtcd: boolean;
+  /** True if it writes the flags of etcd and changes the member list automatically. */
+  readonly managesMembers: boolean;
+  /** How a certificate is replaced. Unless that is done `byHand`, all are issued on the same day. */
+  readonly certificates: 'byHand' | 'oneByOne' | 'withRestart';
+  /** True if its restore can raise the revision, so that the snapshot need not be rewritten for that. */
+  readonly raisesRevision: boolean;
+  /** True if its snapshots contain the keys for encryption at rest. */
+  readonly storesEncryptionKeys: boolean;
+}
+
+/** Where kubeadm, and most units of etcd, keep the data. */
+export const usualDataDirectory = '/var/lib/etcd';
+
+/** Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with a separate etcd. */
+export const kubeadmCertificateFolders = ['/etc/kubernetes', '/etc/ssl/etcd'];
+
+export function clientIn(folder: string, ca: string, pair: string): Required<ClientFiles> {
+  return { caFile: `${folder}/${ca}`, certificateFile: `${folder}/${pair}.crt`, keyFile: `${folder}/${pair}.key` };
+}
+
+export function apiServerClientIn(folder: string): Required<ClientFiles> {
+  return clientIn(folder, 'etcd/ca.crt', 'apiserver-etcd-client');
+}

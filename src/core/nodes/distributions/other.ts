@@ -1,0 +1,25 @@
+/** etcd in Docker, from a Helm chart, or started in an unknown way. A person stops, configures and starts it. */
+
+import { commonDriver } from '../drivers/commonDriver';
+import { blanks } from '../nodeSetup';
+import { rejoinWithEtcdctl } from '../planRejoin';
+import { restoreEachMember } from '../planRestore';
+import type { Distribution } from './distribution';
+
+export const other: Distribution = {
+  label: 'etcd',
+  dataDirectory: blanks.dataDirectory,
+  isRecognized: () => false,
+  driver: commonDriver,
+  planRestore: restoreEachMember,
+  planRejoin: rejoinWithEtcdctl,
+  execution: undefined,
+  isTried: true,
+  hasShell: true,
+  startedBy: 'unknown',
+  isPlainEtcd: true,
+  managesMembers: false,
+  certificates: 'byHand',
+  raisesRevision: true,
+  storesEncryptionKeys: false,
+};
