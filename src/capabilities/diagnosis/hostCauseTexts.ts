@@ -18,7 +18,7 @@ import type { CauseText, Words } from './causeText';
 import {
   changeFlags,
   moveToNewAddress,
-  peerPortOf,
+  peerAddressOf,
   reissue,
   renewCertificates,
   updatePeerUrl,
@@ -231,7 +231,7 @@ export const hostCauseTexts = {
     meaning: l10n.t('A firewall or a route drops them, unless the machine is off.'),
     remedy: l10n.t('Open the peer port between all members, in both directions. They need no restart.'),
     commands: (members.length > 0 ? members : cluster.members)
-      .map(peerPortOf)
+      .map(peerAddressOf)
       .flatMap(([host, port]) => (!/^\w/.test(host) ? [] : `nc -vz -w 3 ${shellWord(host)} ${port}`)),
   }),
   'peer-name-unknown': ({ quoted }) => ({

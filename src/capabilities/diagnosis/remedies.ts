@@ -14,7 +14,7 @@ import { writeCommands } from '../../core/nodes/nodeScript';
 import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
 import type { Rejoin } from '../../core/nodes/planRejoin';
-import { hostOf } from '../../core/nodes/urlParts';
+import { hostOf, peerPortOf } from '../../core/nodes/urlParts';
 import { lossesOfData } from '../../core/repair/situation';
 import { firstNames, nameText, shortened } from '../../report/messageText';
 import { directoriesOf } from './directorySection';
@@ -288,7 +288,7 @@ function freeSpaceOnEachNode(cluster: Cluster, members: readonly Member[]): read
 }
 
 /** Returns the host and the port at which the others reach a member. */
-export function peerPortOf(member: Member): readonly [host: string, port: string] {
+export function peerAddressOf(member: Member): readonly [host: string, port: number] {
   const url = member.listedUrl ?? peerUrlOf(member) ?? flagOf(member, 'listen-peer-urls');
-  return [hostOf(url), /:(\d+)\/?$/.exec(url ?? '')?.[1] ?? '2380'];
+  return [hostOf(url), peerPortOf(url)];
 }

@@ -57,6 +57,8 @@ export interface NodeProfile {
   readonly manifests: readonly string[];
   /** From files only, because any user can start a process with the name etcd. */
   readonly flags: Flags;
+  /** The paths of the files that `flags` come from, other than those of a unit itself. */
+  readonly settingsFiles: readonly string[];
   /** Undefined if the probe cannot see all processes. */
   readonly isRunning: boolean | undefined;
   readonly processFlags: Flags | undefined;

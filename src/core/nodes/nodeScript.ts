@@ -4,6 +4,7 @@ import { shellWord } from '../base/shellWord';
 import { distributionOf } from './distributions';
 import { findSettings } from './distributions/systemd';
 import { type Commands, check, findWorkFolder } from './drivers/driver';
+import { defineAsOwner, defineFindOwner, defineIsTrusted } from './drivers/ownership';
 import { blanks, type NodeSetup } from './nodeSetup';
 import type { NodeStep, StepKind } from './nodeStep';
 
@@ -50,14 +51,18 @@ function defineNames(node: NodeSetup, run: string, commands: Commands): readonly
   );
   const definitions: readonly (readonly [use: RegExp, definition: string])[] = [
     [/\$run\b/, `run=${shellWord(run)}`],
-    [/\$\{?data\b/, `data=${shellWord(node.dataDirectory)}`],
-    [/\$work\b|\betcdctl /, `work=${findWorkFolder(node, run)}`],
-    [/\betcd[cu]tl /, ['export PATH="$work/bin:$PATH:/usr/local/bin"', ...files].join(' \\\n  ')],
-    [/\b(?:fail|pause) |"\$@"/, `fail() { printf '%s\\n' "$1" >&2; exit 1; }`],
+    [/\$\{?data\b|\bas_owner /, `data=${shellWord(node.dataDirectory)}`],
+    [/\$work\b/, `work=${findWorkFolder(node, run)}`],
+    [/\/etcdctl /, files.length > 0 ? ['export', ...files].join(' \\\n  ') : ''],
+    [/\b(?:fail|pause|as_owner) |"\$@"/, `fail() { printf '%s\\n' "$1" >&2; exit 1; }`],
+    [/\b(?:find_owner|is_trusted|as_owner) /, defineFindOwner],
+    [/\bis_trusted /, defineIsTrusted],
+    [/\bas_owner /, defineAsOwner],
     [/\bpause /, 'within() { end=$(($(date +%s) + $1)); }'],
     // Its output also ends a script whose connection is gone.
     [/\bpause /, 'pause() { [ "$(date +%s)" -lt "$end" ] && echo Waiting && sleep 2 || fail "$1"; }'],
     [/"\$@"/, findSettings(node).join('\n')],
   ];
-  return definitions.flatMap(([use, definition]) => (commands.some(command => use.test(command)) ? definition : []));
+  const used = definitions.filter(([use]) => commands.some(command => use.test(command)));
+  return used.map(([, definition]) => definition).filter(Boolean);
 }

@@ -9,3 +9,8 @@ export function hostOf(address: string | undefined): string {
 export function addressOf(url: string | undefined): string {
   return (url ?? '').replace(/^\w+:\/\//, '').replace(/\/$/, '');
 }
+
+/** Returns the port of a peer URL. */
+export function peerPortOf(url: string | undefined): number {
+  return Number(/:(\d{1,5})\/?$/.exec(url ?? '')?.[1] ?? 2380);
+}

@@ -1,11 +1,11 @@
 /** What a repair must know about a machine besides its profile. It only reads. */
 
 import { X509Certificate } from 'node:crypto';
+import { shellWord } from '../base/shellWord';
 import type { Member } from '../diagnosis/knownMember';
 import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
 import { pki } from '../nodes/distributions/kubeadm';
 import { adminConfiguration, adminKubectl, findEncryptionConfiguration } from '../nodes/drivers/controlPlaneSteps';
-import { nodeFolder } from '../nodes/drivers/driver';
 import { localClient, type NodeProfile } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
 import { blanks, type NodeSetup } from '../nodes/nodeSetup';
@@ -24,9 +24,11 @@ export interface Machine {
     | undefined;
   /** Its content, which is empty if there is none. */
   readonly journal: string;
+  /** When a step was last noted in the journal, in milliseconds since 1970 by the clock of the node. */
+  readonly journalWrittenAt: number | undefined;
   /** The `--etcd-servers` of its API server, also if that is stopped. */
   readonly etcdServers: string;
-  /** What kubectl says with its `admin.conf`; undefined if it has none. */
+  /** What kubectl says with its `admin.conf`; undefined if it has none, or no kubectl that root can safely run. */
   readonly kubectl: ScriptResult | undefined;
   /** When the certificate in its `admin.conf` expires, and when its database was last written, in milliseconds since 1970. */
   readonly adminExpiry: number | undefined;
@@ -54,11 +56,11 @@ export async function surveyMachine(
     return isSuccess ? output.trim() : '';
   };
   const isFree = (await run(`[ ! -e ${lockFile} ] || flock -w ${lockSeconds} ${lockFile} true`)).isSuccess;
-  const settings = distributionOf(node).execution?.settingsPaths ?? '';
+  const paths = [distributionOf(node).execution?.settingsPaths, ...profile.settingsFiles.map(shellWord), journalFile];
   const foreign = await read(
-    `find -L ${settings} ${nodeFolder} ${journalFile} -maxdepth 0 '(' ! -user root -o -perm /002 -o -perm /020 ! -group root ')' 2>/dev/null | head -n 1`,
+    `for file in ${paths.join(' ')}; do [ -z "$(find_owner "$file")" ] || echo "$file"; done | head -n 1`,
   );
-  const hasKubectl = (await run(`[ -e ${adminConfiguration} ]`)).isSuccess;
+  const hasKubectl = (await run(`[ -e ${adminConfiguration} ]`, 'is_trusted kubectl')).isSuccess;
   const doubts: readonly (Machine['doubt'] | false)[] = [
     !isFree && { reason: 'locked', subject: lockFile },
     member && findDoubt(node, profile),
@@ -70,6 +72,7 @@ export async function surveyMachine(
     member,
     doubt: doubts.find(Boolean) || undefined,
     journal: await readJournal(shell),
+    journalWrittenAt: Number(await read(`stat -c %Y ${journalFile}`)) * 1000 || undefined,
     etcdServers: await read(...findEncryptionConfiguration, `echo "$server" | grep -oE -e '--etcd-servers[= ][^ ]+'`),
     kubectl: hasKubectl
       ? await run(`timeout 20 ${adminKubectl} get --raw=/api/v1/namespaces/kube-system >/dev/null`)

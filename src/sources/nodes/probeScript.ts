@@ -2,7 +2,9 @@
  * The POSIX script that probes a node. It only reads. It prints parts, each after a line with `$mark`, a kind and a path.
  * `ETCDSCOPE_ROOT` on the node is the folder that is searched as if it were `/`, for a shell in a container that has the node below `/host`.
  */
+
 import { allDistributions, collectFromDistributions } from '../../core/nodes/distributions';
+import { defineFindOwner, defineIsTrusted } from '../../core/nodes/drivers/ownership';
 import { settingsFilter } from './settingsFilter';
 
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */
@@ -29,22 +31,30 @@ const knownCertificates = allDistributions.flatMap(({ client }) =>
 );
 const services = collectFromDistributions('service');
 
+/** Any user can start processes, so they must not crowd out the other parts. */
+const maxProcesses = 20;
+
+/** `by_user` turns paths of files of processes into their users and folders, root first. The owner of these files can be forged. */
 const outline = String.raw`
 ${mayExist}
+by_user() { awk '{ sub(/\/[a-z]*$/, ""); file = $0 "/status"; user = 0
+  while ((getline line <file) > 0) if (split(line, words) && words[1] == "Uid:") user = words[2]
+  close(file); print user, $0 }' | sort -n; }
 part() { printf '\n%s %s %s\n' "$mark" "$1" "$2"; }
 node=$(uname -n | cut -d. -f1); part hostname; echo "$node"
 part distributions
 ${distributionChecks.join('\n')}
-grep -l -e --etcd-servers "$root"/proc/[0-9]*/cmdline 2>/dev/null | while read -r file; do
-  part apiServer
-  head -c 65536 "$file" | tr '\0\n' '  ' | grep '^[^ ]*kube-apiserver ' | grep -oE -e '--etcd-[a-z]+[= ][^ @]+( |$)'
-done
+grep -l -e --etcd-servers "$root"/proc/[0-9]*/cmdline 2>/dev/null | by_user | while read -r _ folder; do
+  head -c 65536 "$folder/cmdline" | tr '\0\n' '  ' | grep '^[^ ]*kube-apiserver ' | grep -oE -e '--etcd-[a-z]+[= ][^ @]+( |$)' | tr -d '\n' | grep .
+done | awk '!seen[$0]++' | head -n ${maxProcesses} | while read -r flags; do part apiServer; printf '%s\n' "$flags"; done
 `;
 
 /** The kubelet reads every file of its folder whose name does not begin with a dot (kubernetes, pkg/kubelet/config/file.go). */
 const files = String.raw`
 export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"
 [ "$(id -u)" = 0 ] || part onlyRoot
+${defineFindOwner}
+${defineIsTrusted}
 limit=; command -v timeout >/dev/null && limit='timeout 15'
 run() { $limit "$@" 2>/dev/null </dev/null; }
 each() { kind=$1; shift; while read -r file; do [ -z "$file" ] || { part "$kind" "${'$'}{file#"$root"}"; "$@" "$file"; }; done; }
@@ -66,9 +76,10 @@ printf '%s\n' "$parked" | each parkedManifest settings
 unit=$(run systemctl cat etcd | filter); part unit /etcd.service; printf '%s\n' "$unit"
 all=$(printf '%s\n' "$unit"; settings_of "$manifests")
 named=$(paths 'EnvironmentFile|[ "]--config-file' | rooted | while read -r file; do regular "$file" -maxdepth 0; done)
-[ -n "$named" ] || named=$(regular ${belowRoot(collectFromDistributions('settingsFiles'))} -maxdepth 0)
+source=settings
+[ -n "$named" ] || { source=usualSettings; named=$(regular ${belowRoot(collectFromDistributions('settingsFiles'))} -maxdepth 0); }
 named=$(printf '%s\n' "$named" | with 'ETCD_[A-Z]|data-dir|-urls')
-printf '%s\n' "$named" | each settings settings
+printf '%s\n' "$named" | each $source settings
 all=$(printf '%s\n' "$all"; settings_of "$named" "$parked")
 
 certificate() { run head -c 50000 -- "$1" | awk '/-----BEGIN/ { on = /^-----BEGIN CERTIFICATE-----\r?$/ } on && /^[A-Za-z0-9+\/= -]*\r?$/; /-----END/ { on = 0 }'; }
@@ -89,20 +100,30 @@ done
 /**
  * A shell that sees the init process sees all processes. A program of any name can embed etcd, so the ports 2379 and 2380 count too:
  * proc(5) lists them in hexadecimal.
+ *
+ * Any user and any Pod can start a process with the name etcd. A `process` is in the cgroup of the unit, or belongs to a system account
+ * and uses the network of the node; in a Pod, the latter is a `podProcess`. All others are a `guestProcess`, and come last.
  */
 const system = String.raw`
 proc=$root/proc
 grep -qsxE 'systemd|init|kthreadd' "$proc/1/comm" "$proc/2/comm" && part allProcesses
 grep -qsE ':094[BC] 0+:0000 0A' "$proc"/1/net/tcp* && part listening
 network=$(run readlink "$proc/1/ns/net")
-grep -lsxE 'etcd([^a-z].*)?' "$proc"/[0-9]*/comm | head -n 50 | while read -r file; do
-  folder=$(dirname "$file")
-  if [ "$(run readlink "$folder/ns/net")" = "$network" ]; then part process; else part guestProcess; fi
+me=$(id -u)
+grep -lsxE 'etcd([^a-z].*)?' "$proc"/[0-9]*/comm | by_user | while read -r user folder; do
+  rank='3 process'
+  while read -r line; do
+    case $line in *:/system.slice/etcd.service*) rank='1 process' ;; *kubepods*) rank='2 podProcess' ;; esac
+  done 2>/dev/null <"$folder/cgroup"
+  [ "$rank" = '1 process' ] || { [ "$user" -lt 1000 -o "$user" = "$me" ] && [ "$(readlink "$folder/ns/net")" = "$network" ]; } || rank='4 guestProcess'
+  printf '%s\n' "$rank $folder"
+done | sort -s -n -k 1,1 | head -n ${maxProcesses} | while read -r _ kind folder; do
+  part "$kind"
   run head -c 65536 "$folder/cmdline" | tr '\0\n' '  ' | filter
   grep -sE '^State:.T' "$folder/status"
 done
 part lastExit
-container=$([ -n "$root" ] || run crictl ps --all --quiet --name '^etcd$' --label io.kubernetes.pod.namespace=kube-system --state exited | head -n 1)
+container=$([ -n "$root" ] || ! is_trusted crictl || run crictl ps --all --quiet --name '^etcd$' --label io.kubernetes.pod.namespace=kube-system --state exited | head -n 1)
 [ -z "$container" ] || run crictl inspect -o go-template --template '{{.status.reason}} {{.status.finishedAt}}' "$container"
 part services; run systemctl show --property=Id,LoadState,ActiveState ${services.join(' ')}
 part addresses; [ -n "$root" ] || run ip -o address | awk '{ sub(/\/.*/, "", $4); print $4 }' | head -n 20000
@@ -133,14 +154,17 @@ part log /kubelet; journal -n 3000 -u kubelet | about_etcd | grep -E 'kube-syste
 newest 4 "$root/var/log/pods" '(' -path '*/kube-system_etcd-*/etcd/*' -o -path '*/openshift-etcd_*/etcd/*' ')' | each log log
 newest 1 "$root/var/log/pods" -path '*/kube-system_*/kube-apiserver/*' | each log client_log
 newest 1 "$root/var/log/etcd" "$root/var/log/etcd.log" | each log log
-for name in $(run docker ps --all --format '{{.Names}}' | grep -E '^[A-Za-z0-9._-]*etcd[0-9]*$' | head -n 2); do
+for name in $(is_trusted docker && run docker ps --all --format '{{.Names}}' | grep -E '^[A-Za-z0-9._-]*etcd[0-9]*$' | head -n 2); do
   part log "/docker/$name"; $limit docker logs --timestamps --tail ${maxLogLines} "$name" 2>&1 </dev/null | last
 done
 `;
 
+/** Without this part, the output is incomplete. */
+const end = 'part end\n';
+
 /** Each requires the variables `mark` and `root`. */
 export const probeScripts: Readonly<Record<ProbeDepth, string>> = {
-  outline,
-  profile: outline + files + system,
-  logs: outline + files + system + logs,
+  outline: outline + end,
+  profile: outline + files + system + end,
+  logs: outline + files + system + logs + end,
 };

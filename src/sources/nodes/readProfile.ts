@@ -42,6 +42,7 @@ export function readProfile(output: ProbeOutput): ProbedNode {
     launcher,
     manifests: output.all('manifestName').map(({ path }) => path),
     flags,
+    settingsFiles: settings.filter(({ kind }) => kind !== 'unit').map(({ path }) => path),
     ...findProcess(output, launcher, flags),
     dataDirectory,
     databases: readDatabases(output),
@@ -87,7 +88,7 @@ function findLauncher(
   const under = (service: string | undefined) => ({ service, state: readServiceState(output, service) });
   const manifests = output.all('manifest').filter(part => !isOfApiServer(part));
   const manifest = manifests.find(({ path }) => path.endsWith('/etcd.yaml')) ?? manifests[0];
-  const others = output.all('settings');
+  const others = output.all('settings', 'usualSettings');
   const [parked] = output.all('parkedManifest');
   if (manifest) {
     const settings = manifest.text.includes('--config-file') ? [manifest, ...others] : [manifest];
@@ -98,7 +99,10 @@ function findLauncher(
   // A package that was installed for its etcdctl can leave a unit that is not used.
   const isUnitUsed = (known?.service ?? 'etcd') === 'etcd' || under('etcd').state === 'active';
   if (output.lines('unit').length > 0 && isUnitUsed) {
-    return { launcher: { kind: 'unit', ...under('etcd') }, settings: [...output.all('unit'), ...others] };
+    // etcd itself reads no file that its unit does not name, but a script can.
+    const startsEtcd = output.lines('unit').some(line => /^ExecStart=\S*\/etcd(?: |$)/.test(line));
+    const files = startsEtcd ? output.all('settings') : others;
+    return { launcher: { kind: 'unit', ...under('etcd') }, settings: [...output.all('unit'), ...files] };
   }
   if (parked && known?.manifests) {
     return { launcher: { kind: 'parkedManifest', path: parked.path, ...under('kubelet') }, settings: [parked] };
@@ -124,13 +128,20 @@ function readFlags(parts: readonly ProbePart[]): Flags {
   return new Map(settings.filter(({ value }) => isLiteral(value)).map(({ name, value }) => [name, value]));
 }
 
+/** Returns which of the probe's processes can be the member. The others belong to applications. */
+function listProcessKinds(launcher: Launcher | undefined): readonly string[] {
+  if (!launcher) {
+    return ['process', 'podProcess', 'guestProcess'];
+  }
+  return launcher.kind === 'unit' ? ['process'] : ['process', 'podProcess'];
+}
+
 function findProcess(
   output: ProbeOutput,
   launcher: Launcher | undefined,
   flags: Flags,
 ): Pick<NodeProfile, 'isRunning' | 'processFlags' | 'isSuspended' | 'lastExit'> {
-  // On a control plane node, an etcd with a separate network belongs to an application.
-  const parts = launcher && launcher.kind !== 'unit' ? output.all('process') : output.all('process', 'guestProcess');
+  const parts = output.all(...listProcessKinds(launcher));
   const processes = parts.map(({ text }) => new Map(flagsIn(text).filter(([, value]) => isLiteral(value))));
   const processFlags = processes.find(each => each.get('data-dir') === flags.get('data-dir')) ?? processes[0];
   const isSeen = processFlags !== undefined || output.has('listening');

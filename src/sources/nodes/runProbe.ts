@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { EtcdscopeError } from '../../core/base/errors';
 import { singleQuoted } from '../../core/base/shellWord';
 import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
-import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools } from '../tunnels/programs';
+import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools, programError } from '../tunnels/programs';
 import { openRootShell } from '../tunnels/rootShell';
 import { runOnHost } from '../tunnels/ssh';
 import { type ProbeDepth, probeScripts } from './probeScript';
@@ -60,14 +60,22 @@ export async function runProbe(
   // A log can contain any fixed text.
   const mark = `@${randomBytes(12).toString('hex')}`;
   const script = `mark=${mark}; root=${root === undefined ? '$ETCDSCOPE_ROOT' : singleQuoted(root)}${probeScripts[depth]}`;
+  const read = (output: string, refusal?: SudoRefusal) => {
+    const parts = splitParts(output, mark);
+    // A profile with a gap would pass for that of a node without these files.
+    if (parts.at(-1)?.kind !== 'end') {
+      throw host === undefined ? localFailure() : programError({ program: 'ssh', target: host }, 'ended');
+    }
+    return new ProbeOutput(parts, refusal);
+  };
   if (host === undefined) {
-    return new ProbeOutput(splitParts(await runHere(script, signal), mark), 'local');
+    return read(await runHere(script, signal), 'local');
   }
   if (depth === 'outline') {
-    return new ProbeOutput(splitParts(await runOnHost(host, script, programs, signal), mark));
+    return read(await runOnHost(host, script, programs, signal));
   }
   const { shell, refusal } = await openRootShell(host, { programs, signal });
-  return new ProbeOutput(splitParts(await shell.read(script), mark), refusal);
+  return read(await shell.read(script), refusal);
 }
 
 function splitParts(output: string, mark: string): readonly ProbePart[] {
@@ -79,12 +87,16 @@ function splitParts(output: string, mark: string): readonly ProbePart[] {
   });
 }
 
+function localFailure(): EtcdscopeError {
+  return new EtcdscopeError('file.unreadable', { path: '/', reason: 'probe' });
+}
+
 function runHere(script: string, signal: AbortSignal): Promise<string> {
   const options = { signal, cwd: '/', timeout: maxStartMilliseconds, maxBuffer: maxOutputCharacters };
   return new Promise((resolve, reject) => {
     const child = execFile('/bin/sh', options, (error, output) => {
       if (error) {
-        reject(new EtcdscopeError(signal.aborted ? 'cancelled' : 'file.unreadable', { path: '/', reason: 'probe' }));
+        reject(signal.aborted ? new EtcdscopeError('cancelled') : localFailure());
       } else {
         resolve(output);
       }

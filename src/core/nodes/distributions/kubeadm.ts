@@ -1,7 +1,15 @@
 /** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
 
 import { shellWord } from '../../base/shellWord';
-import { checkRelease, commonDriver, createWorkFolder, isStopped } from '../drivers/commonDriver';
+import {
+  checkDataOwner,
+  checkRelease,
+  commonDriver,
+  createWorkFolder,
+  etcdctl,
+  isStopped,
+  linkTools,
+} from '../drivers/commonDriver';
 import {
   checkKeyNames,
   controlPlaneSteps,
@@ -13,7 +21,15 @@ import {
   signalAll,
   stoppedManifests,
 } from '../drivers/controlPlaneSteps';
-import { type Commands, check, type Driver, isSimpleFlag, patience, waitUntil } from '../drivers/driver';
+import {
+  type Commands,
+  check,
+  type Driver,
+  isSimpleFlag,
+  patience,
+  requireTrusted,
+  waitUntil,
+} from '../drivers/driver';
 import { blanks, type NodeSetup } from '../nodeSetup';
 import type { CertificateRole } from '../nodeStep';
 import { stepsOn } from '../nodeStep';
@@ -97,10 +113,11 @@ const driver: Driver = {
   provideTools: () => [
     findManifest,
     `image=$(sed -n 's/^[ -]*image: *//p' "$manifest" | head -n 1 | tr -d '"')`,
-    'ctr -n k8s.io images unmount --rm "$work/image" >/dev/null 2>&1 || true',
+    '! is_trusted ctr || ctr -n k8s.io images unmount --rm "$work/image" >/dev/null 2>&1 || true',
     'mkdir -p "$work/image"',
-    `! ctr -n k8s.io images mount "$image" "$work/image" ||\n  { cp -fL "$work"/image/usr/local/bin/etcd?tl "$work/bin/" && ctr -n k8s.io images unmount --rm "$work/image"; }`,
-    check('etcdctl version', 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
+    `! is_trusted ctr || ! ctr -n k8s.io images mount "$image" "$work/image" ||\n  { install "$work"/image/usr/local/bin/etcd?tl "$work/bin/" && ctr -n k8s.io images unmount --rm "$work/image"; }`,
+    ...linkTools(),
+    check(`${etcdctl} version`, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
   ],
   checkLauncher: () => [
     findManifest,
@@ -112,12 +129,13 @@ const driver: Driver = {
       `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifests} | grep -cv '/etcd.yaml$')" = 0 ]`,
       `${manifests} has a copy of etcd.yaml.`,
     ),
+    ...checkDataOwner,
     requireKubeletCertificate,
     check(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
   ],
   checkSnapshot: step => [
     ...commonDriver.checkSnapshot(step),
-    ...checkRelease(step.release, 'etcdctl version'),
+    ...checkRelease(step.release, `${etcdctl} version`),
     ...checkKeyNames(step.keyNames),
   ],
   // The container runtime can still be starting a container that the former kubelet has asked for.
@@ -145,6 +163,7 @@ const driver: Driver = {
   parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifests}/${fileName}`)} "$work/"`],
   // The keys of the CAs never change, and must not be spread.
   keepCertificates: () => [
+    requireTrusted('kubeadm'),
     `[ -e "$work/kubernetes.tar" ] || (cd /etc/kubernetes &&\n  tar -chf "$work/partial" --exclude='*ca.key' --exclude=sa.key pki manifests *.conf && mv "$work/partial" "$work/kubernetes.tar")`,
   ],
   // etcd and the API server read new certificates without a restart.
@@ -195,7 +214,7 @@ export const kubeadm: Distribution = {
   // Its API server uses only the member of its own node.
   planRejoin: rejoin => [...rejoinWithEtcdctl(rejoin), ...stepsOn(rejoin.node, 'restartKubernetes')],
   execution: {
-    settingsPaths: `${manifests} ${manifests}/etcd.yaml ${stoppedManifests} ${stoppedManifests}/*`,
+    settingsPaths: `${manifests}/etcd.yaml ${stoppedManifests}/*`,
     isInUsualPlace: ({ launcher }) =>
       [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`),
   },

@@ -1,7 +1,15 @@
 /** etcd as a unit of systemd. Its settings can be flags, variables or a configuration file, so they are looked up on the node. */
 
 import { shellWord } from '../../base/shellWord';
-import { checkRelease, commonDriver, createWorkFolder, requireStopped } from '../drivers/commonDriver';
+import {
+  checkDataOwner,
+  checkRelease,
+  commonDriver,
+  createWorkFolder,
+  etcdctl,
+  linkTools,
+  requireStopped,
+} from '../drivers/commonDriver';
 import { checkKeyNames, controlPlaneSteps } from '../drivers/controlPlaneSteps';
 import { type Commands, check, type Driver, isSimpleFlag } from '../drivers/driver';
 import { blanks, type NodeSetup } from '../nodeSetup';
@@ -79,22 +87,25 @@ const driver: Driver = {
   ],
   provideTools: ({ node }) => [
     findProgram(node),
-    // Only root may have chosen what root runs.
-    `find -L "\${program%/*}/" -maxdepth 1 -name 'etcd?tl' -user root ! -perm /022 -exec cp -f {} "$work/bin/" ';'`,
-    check('etcdctl version', 'Install etcdctl and etcdutl beside etcd.'),
+    ...linkTools(`"\${program%/*}"`),
+    check(
+      `${etcdctl} version`,
+      'Install etcdctl and etcdutl beside etcd. Only root may be able to change them and their folder.',
+    ),
   ],
   checkLauncher: ({ node }) => [
     check(
       `grep -qE "$data/?([^[:alnum:]/._-]|$)" "$@" &&\n  [ -z "$(${readSetting('wal-dir')})" ]`,
       'The unit has a different data directory, or a separate one for the log.',
     ),
-    `[ -d "$data" ] || { mkdir -p -m 700 "$data" && chown ${unitOwner(node)} "$data"; }`,
+    `[ -d "$data" ] || { as_owner mkdir -p -m 700 "$data" && { [ -n "$owner" ] || chown -h ${unitOwner(node)} "$data"; }; }`,
+    ...checkDataOwner,
   ],
   checkSnapshot: step => [
     ...commonDriver.checkSnapshot(step),
     findProgram(step.node),
     // A script, such as that of Kubespray, would start a container.
-    `if [ "\${program##*/}" = etcd ] && [ -O "$program" ] && head -c 4 "$program" | grep -q ELF\n  then version=$("$program" --version); else version=$(etcdctl version); fi`,
+    `if [ "\${program##*/}" = etcd ] && is_trusted "$program" && head -c 4 "$program" | grep -q ELF\n  then version=$("$program" --version); else version=$(${etcdctl} version); fi`,
     ...checkRelease(step.release, 'echo "$version"'),
     ...checkKeyNames(step.keyNames),
   ],
@@ -118,10 +129,13 @@ const driver: Driver = {
     'tar -xPf "$work/settings.tar" --overwrite --dereference',
   ],
   grantData: ({ node }) => [
+    // Nobody can replace the current folder of a process, and this chown follows no link in it.
+    'cd -P "$data"',
+    check('[ "$(pwd -P)" = "$data" ]', 'The path of the data directory has a link. Use its real path.'),
     // A log can name any folder.
-    check('[ -d "$data/member/snap" ] || [ -z "$(ls -A "$data")" ]', 'This is not a data directory.'),
-    `chown -hR ${unitOwner(node)} "$data"`,
-    'chmod -R u+rwX "$data"',
+    check('[ -d member/snap ] || [ -z "$(ls -A)" ]', 'This is not a data directory.'),
+    `chown -hRP ${unitOwner(node)} .`,
+    'as_owner chmod -R u+rwX "$data"',
   ],
   showState: ({ node: { unit } }) => [
     `systemctl status ${shellWord(unit)}`,
@@ -147,7 +161,7 @@ export const systemd: Distribution = {
   driver,
   planRestore: restoreEachMember,
   planRejoin: rejoinWithEtcdctl,
-  execution: { settingsPaths: '"$@" $(dirname "$@")', isInUsualPlace: () => true },
+  execution: { settingsPaths: '"$@"', isInUsualPlace: () => true },
   isTried: true,
   hasShell: true,
   startedBy: 'unit',

@@ -3,24 +3,46 @@
 import { shellWord } from '../../base/shellWord';
 import type { NodeSetup } from '../nodeSetup';
 import type { ListedAs, NodeStep } from '../nodeStep';
-import { hostOf } from '../urlParts';
+import { hostOf, peerPortOf } from '../urlParts';
 import { type Commands, check, type Driver, findWorkFolder, patience, snapshotFile, waitUntil } from './driver';
 import { launchCommand } from './launchCommand';
 
 /** The data directory itself stays: it can be a mount point, and a kubelet would create an empty one. */
 const [member, former, staged] = ['"$data/member"', '"$data/member.before-$run"', '"$data/staged-$run"'];
 
-/** A member holds a lock on its database for as long as it runs (etcd-io/bbolt, bolt_unix.go). */
-export const isStopped = '{ [ ! -e "$data/member/snap/db" ] || flock -n "$data/member/snap/db" true; }';
+/** A member holds a lock on its database for as long as it runs (etcd-io/bbolt, bolt_unix.go). With a path, flock would create it. */
+export const isStopped = '{ [ ! -e "$data/member/snap/db" ] || flock -n 0 <"$data/member/snap/db"; }';
 export const requireStopped = check(isStopped, 'etcd still uses its data directory.');
 export const createWorkFolder = '(umask 077 && mkdir -p "$work/bin")';
 
 /** Bytes. etcd allocates the current and the next file of its write-ahead log in advance, and needs room to grow. */
 const logBytes = 256 * 1024 ** 2;
 
+/** Never from the PATH, where a different user can have put them. See `provideTools`. */
+export const etcdctl = '"$work"/bin/etcdctl';
+const etcdutl = '"$work"/bin/etcdutl';
+
+/** Returns the commands that provide the tools from the first place that only root can change. @param folder Quoted; searched first. */
+export function linkTools(folder = '/usr/local/bin'): Commands {
+  return [
+    `for tool in etcdctl etcdutl; do for place in ${folder}/$tool $tool /usr/local/bin/$tool\n  do [ -e "$work/bin/$tool" ] || ! is_trusted "$place" || ln -sf "$found" "$work/bin/$tool"; done; done`,
+    // etcd 3.4 has no etcdutl, and its etcdctl takes the same arguments.
+    `[ -e ${etcdutl} ] || [ ! -e ${etcdctl} ] || ln -sf etcdctl ${etcdutl}`,
+  ];
+}
+
+/** `as_owner` can change the data directory only if it belongs to the one user who can replace it. */
+export const checkDataOwner: Commands = [
+  'owner=$(find_owner "$data")',
+  check(
+    `[ -z "$owner" ] || stat -L -c '%U %u' "$data" | grep -qwF -e "$owner"`,
+    'A user other than its owner can change or replace the data directory. Check that with namei -l, and correct the owners and modes.',
+  ),
+];
+
 /** etcdctl refuses a flag whose variable is set, and the user's shell can have it. */
 function etcdctlAt(endpoints: readonly string[]): string {
-  return `ETCDCTL_ENDPOINTS=${shellWord(endpoints.join())} etcdctl`;
+  return `ETCDCTL_ENDPOINTS=${shellWord(endpoints.join())} ${etcdctl}`;
 }
 
 /** Returns a command that prints one number of `-w fields` for each member. */
@@ -90,8 +112,8 @@ export const commonDriver = {
     return [`${sshCommand(node)} "sudo sh -c '${receive}'" <${shellWord(file)}`];
   },
   prepare: () => [createWorkFolder],
-  provideTools: () => [check('command -v etcdctl', 'Install etcdctl on this machine.')],
-  checkLauncher: () => [],
+  provideTools: () => [...linkTools(), check(`${etcdctl} version`, 'Install etcdctl where only root can change it.')],
+  checkLauncher: () => checkDataOwner,
   checkSnapshot: ({ bytes }) => [
     // The last 32 bytes of a snapshot are the SHA-256 of the rest.
     `digest=$(tail -c 32 ${snapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
@@ -99,7 +121,7 @@ export const commonDriver = {
       `[ "$(head -c -32 ${snapshotFile} | sha256sum)" = "$digest  -" ]`,
       'The copy of the snapshot is missing or corrupted.',
     ),
-    'mkdir -p -m 700 "$data"',
+    'as_owner mkdir -p -m 700 "$data"',
     checkFreeSpace('"$data"', bytes),
   ],
   requireMajority: ({ through, minMembers, clusterId }) => {
@@ -120,18 +142,18 @@ export const commonDriver = {
     ];
   },
   requireDown: ({ node, clusterId }) => {
-    const etcdctl = etcdctlAt([node.endpoint]);
-    const isDown = `! ${etcdctl} endpoint health >/dev/null 2>&1`;
+    const client = etcdctlAt([node.endpoint]);
+    const isDown = `! ${client} endpoint health >/dev/null 2>&1`;
     const isAlone =
       clusterId &&
-      `${etcdctl} member list -w fields | grep -E '^"(Cluster)?ID"' | xargs | grep -qxE 'ClusterID : ${BigInt(`0x${clusterId}`)} ID : \\w+'`;
+      `${client} member list -w fields | grep -E '^"(Cluster)?ID"' | xargs | grep -qxE 'ClusterID : ${BigInt(`0x${clusterId}`)} ID : \\w+'`;
     return [check(isAlone ? `${isAlone} ||\n  ${isDown}` : isDown, 'This member is healthy now. Diagnose it again.')];
   },
   // A machine that refuses a connection is on. A firewall can drop the peer port alone.
   requireGone: ({ peerUrls }) => [
     'command -v bash',
     ...peerUrls.flatMap(url =>
-      [/:(\d+)\/?$/.exec(url)?.[1] ?? '2380', '22'].map(port =>
+      [peerPortOf(url), 22].map(port =>
         check(
           `{ timeout 4 bash -c ': </dev/tcp/"$0"/${port}' ${shellWord(hostOf(url))} 2>&1; echo "status $?"; } |\n  grep -qE '^status 124|No route to host|is unreachable|not known|name resolution'`,
           `${hostOf(url)} answers on port ${port}.`,
@@ -146,32 +168,31 @@ export const commonDriver = {
   saveSnapshot: ({ node }) => [`${etcdctlAt([node.endpoint])} snapshot save "$work/before.db"`],
   stageData: ({ node, initialCluster, bump }) => [
     check(`[ ! -e ${former} ]`, 'This plan was already carried out here.'),
-    // etcd 3.4 has no etcdutl, and its etcdctl takes the same arguments.
-    'command -v etcdutl || ln -s "$(command -v etcdctl)" "$work/bin/etcdutl"',
-    `rm -rf ${staged}`,
+    `as_owner rm -rf ${staged}`,
+    // The owner cannot enter the work folder, so it gets the program and the snapshot as open files.
+    `chmod 644 ${snapshotFile}`,
     [
-      `etcdutl snapshot restore ${snapshotFile} --data-dir=${staged}`,
+      `as_owner /proc/self/fd/3 snapshot restore /proc/self/fd/4 3<${etcdutl} 4<${snapshotFile} --data-dir=${staged}`,
       `--name=${shellWord(node.name)} --initial-advertise-peer-urls=${shellWord(node.peerUrl)}`,
       `--initial-cluster=${shellWord(initialCluster)}`,
       // A new token gives the cluster a new ID, so that members with old data cannot join.
       `--initial-cluster-token="restore-$run"${bump === undefined ? '' : ` --bump-revision=${bump} --mark-compacted`}`,
     ].join(' \\\n  '),
-    `chown -hR --reference="$data" ${staged}`,
     'touch "$work/staged"',
     'sync -f "$data" "$work"',
   ],
-  discardStaged: () => [`rm -rf ${staged} ${snapshotFile}`],
+  discardStaged: () => [`rm -f ${snapshotFile}`, `as_owner rm -rf ${staged}`],
   setAside: () => [
     requireStopped,
-    `[ ! -e ${member} ] || mv -T ${member} ${former}`,
+    `[ ! -e ${member} ] || as_owner mv -T ${member} ${former}`,
     '[ ! -e "$data" ] || sync -f "$data"',
   ],
   swapData: () => [
     requireStopped,
     check(`[ -d ${staged} ]`, 'The restored data is missing.'),
     // The empty folder that remains shows a repeated step that it is done.
-    `[ ! -e ${staged}/member ] || [ ! -e ${member} ] || mv -T ${member} ${former}`,
-    `[ ! -e ${staged}/member ] || mv -T ${staged}/member ${member}`,
+    `[ ! -e ${staged}/member ] || [ ! -e ${member} ] || as_owner mv -T ${member} ${former}`,
+    `[ ! -e ${staged}/member ] || as_owner mv -T ${staged}/member ${member}`,
     check('[ -s "$data/member/snap/db" ]', 'The restored data is missing.'),
     'sync -f "$data"',
   ],
@@ -182,8 +203,8 @@ export const commonDriver = {
     ),
   ],
   swapBack: () => [
-    `[ -e ${staged}/member ] || { ${isStopped} && mv -T ${member} ${staged}/member; }`,
-    `[ ! -e ${former} ] || mv -T ${former} ${member}`,
+    `[ -e ${staged}/member ] || { ${isStopped} && as_owner mv -T ${member} ${staged}/member; }`,
+    `[ ! -e ${former} ] || as_owner mv -T ${former} ${member}`,
     'sync -f "$data"',
   ],
   launch: step => [launchCommand(step)],
@@ -221,11 +242,11 @@ export const commonDriver = {
     ),
   ],
   proveWrites: ({ node }) => {
-    const etcdctl = etcdctlAt([node.endpoint]);
+    const client = etcdctlAt([node.endpoint]);
     return [
       waitUntil(
         patience.brief,
-        `lease=$(${etcdctl} lease grant 60 | cut -d' ' -f2) && ${etcdctl} lease revoke "$lease"`,
+        `lease=$(${client} lease grant 60 | cut -d' ' -f2) && ${client} lease revoke "$lease"`,
         'The member refuses writes.',
       ),
     ];

@@ -1,7 +1,7 @@
 /** The steps for the programs of Kubernetes on a node, which can be static Pods or units, whatever runs etcd. */
 
 import { shellWord } from '../../base/shellWord';
-import { type Commands, check, type Driver, patience, waitUntil } from './driver';
+import { type Commands, check, type Driver, patience, requireTrusted, waitUntil } from './driver';
 
 export const manifests = '/etc/kubernetes/manifests';
 /** The kubelet reads every file in its folder, so a manifest waits outside of it. */
@@ -77,6 +77,9 @@ export const controlPlaneSteps = {
   ],
   awaitKubectl: () => {
     const works = `${adminKubectl} get --raw=/readyz </dev/null &&\n  ${adminKubectl} get namespace kube-system </dev/null`;
-    return [waitUntil(patience.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.')];
+    return [
+      `[ ! -e ${adminConfiguration} ] || ${requireTrusted('kubectl')}`,
+      waitUntil(patience.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.'),
+    ];
   },
 } satisfies Driver;

@@ -2,8 +2,8 @@
  * A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with GNU's tools. A step can be repeated after
  * it was interrupted, and it deletes only files that it has created itself.
  *
- * `nodeScript.ts` chains the commands, and defines `$run`, `$work`, `$data`, `fail`, `within` and `pause` for them. `"$@"` are the files
- * of a unit.
+ * `nodeScript.ts` chains the commands, and defines `$run`, `$work`, `$data`, `fail`, `within`, `pause` and the functions of
+ * `ownership.ts` for them. `"$@"` are the files of a unit. Whatever changes the data directory runs with `as_owner`.
  */
 
 import { shellWord } from '../../base/shellWord';
@@ -45,4 +45,9 @@ export function waitUntil(seconds: number, condition: string, message: string): 
 /** Returns true if a flag and its value can be put into an expression of sed as they are. */
 export function isSimpleFlag([name, value]: readonly [string, string | null]): boolean {
   return /^[\w-]+$/.test(name) && (value === null || /^[\w.:/=,[\]-]+$/.test(value));
+}
+
+/** Returns a command that ends the script unless root can safely run a program. */
+export function requireTrusted(program: string): string {
+  return check(`is_trusted ${program}`, `${program} is missing, or a user other than root can replace it.`);
 }
