@@ -1,12 +1,13 @@
 import type { Diagnosis } from '../core/diagnosis/diagnose';
 import type { NodeProfile } from '../core/nodes/nodeProfile';
 import type { NodeSetup } from '../core/nodes/nodeSetup';
+import type { MachineQuestions } from '../core/repair/goneMachines';
 import type { NodeShell } from '../core/repair/nodeShell';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ClusterSource, FileSource, SurvivingFiles } from './source';
 
 /** The machines that the user has named for a repair. All methods throw `EtcdscopeError`, also `cancelled`. */
-export interface NodeAccess {
+export interface NodeAccess extends MachineQuestions {
   /** As the user has named them; for this machine, its name. */
   readonly hosts: readonly string[];
   /** A private folder on this machine, which the front end deletes. */
@@ -17,7 +18,6 @@ export interface NodeAccess {
   ): Promise<{ readonly diagnosis: Diagnosis; readonly profiles: ReadonlyMap<string, NodeProfile> }>;
   /** @param locks True to keep other repairs off the node until the caller closes the shell. */
   openShell(host: string, locks: boolean, signal: AbortSignal): Promise<NodeShell>;
-  answersSsh(host: string, signal: AbortSignal): Promise<boolean>;
   /** Returns a path on this machine with the database and the write-ahead log of a node. It fetches them only once. */
   copyData(node: NodeSetup, signal: AbortSignal): Promise<string>;
   diagnoseCopy(path: string, signal: AbortSignal): Promise<Diagnosis>;

@@ -277,6 +277,7 @@ export function planNewCluster(
     targets: listHosts(machines),
     gone: checked.gone,
     kept: data.kept,
+    seenRevision: Math.max(data.kept.revision, ...machines.map(({ member }) => Number(member?.answer?.revision ?? 0))),
     preparation: [...copy, ...prepare],
     guards: [
       ...requireGone(nodes, checked.gone),

@@ -35,6 +35,7 @@ const planShape = record({
   postponed: optional(list(text(), maxSteps)),
   gone: list(record({ name: text(), peerUrl: text() }), maxSteps),
   kept: optional(record({ revision: count, time: count, keys: count })),
+  seenRevision: optional(count),
   ...Object.fromEntries(planParts.map(part => [part, steps])),
 });
 

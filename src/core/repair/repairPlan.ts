@@ -22,6 +22,8 @@ export interface RepairPlan {
   /** The names and addresses of the machines that the user has declared gone. */
   readonly gone: readonly Peer[];
   readonly kept?: KeptState;
+  /** With `kept`: the highest revision that the data or a member had when the plan was made. */
+  readonly seenRevision?: number;
   /** True if it discards what clients can have written to an empty cluster. */
   readonly discardsFounder?: boolean;
   /** The hosts whose members require a second run. Such a plan has no verification, which could only time out. */

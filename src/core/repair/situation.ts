@@ -44,6 +44,7 @@ export interface RepairRefusal {
     | 'authority'
     | 'journal'
     | 'otherNodes'
+    | 'servedSince'
     | 'undoing'
     | 'nothingToUndo'
     | 'tooLate'

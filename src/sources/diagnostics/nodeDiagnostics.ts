@@ -5,6 +5,7 @@ import { hasMember, type NodeProfile } from '../../core/nodes/nodeProfile';
 import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { programError } from '../tunnels/programs';
+import { sshSilence } from '../tunnels/ssh';
 import type { MemberRoute } from './askMembers';
 import { isDataDirectory } from './localDiagnostics';
 import type { Fetched } from './remoteDiagnostics';
@@ -13,10 +14,6 @@ export interface ProfileListener {
   /** Called for each machine that was probed, also if it has no member. */
   readonly onProfile?: ((profile: NodeProfile) => void) | undefined;
 }
-
-/** What OpenSSH prints if no packet returns. A machine that refuses the connection is on. */
-const silence =
-  /connect(?: to host .*| failed): (?:Connection timed out|Operation timed out|No route to host|Host is down)/;
 
 /**
  * @param host For ssh; undefined for this machine.
@@ -31,7 +28,7 @@ export async function* nodeDiagnostics(
   const given = host?.replace(/^.*@/, '');
   let message: string | undefined;
   const log = (line: string) => {
-    message ??= silence.exec(line)?.[0];
+    message ??= sshSilence.exec(line)?.[0];
     programs.log?.(line);
   };
   let output: ProbeOutput;

@@ -4,7 +4,6 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { NodeAccess } from '../../capabilities/nodeAccess';
 import { getOrCreate } from '../../core/base/collections';
-import { throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
 import { diagnose } from '../../core/diagnosis/diagnose';
 import type { NodeProfile } from '../../core/nodes/nodeProfile';
 import { type ConnectionConfiguration, toSshField } from '../../report/connectionConfiguration';
@@ -17,7 +16,7 @@ import { openFileSource } from '../openFileSource';
 import { findProtection } from '../settings/protection';
 import { fetchLog } from '../tunnels/fetchLog';
 import type { ProgramTools } from '../tunnels/programs';
-import { runOnHost } from '../tunnels/ssh';
+import { askPort, askSsh } from './askMachine';
 import { openShell } from './openShell';
 
 export interface NodeSources {
@@ -28,9 +27,6 @@ export interface NodeSources {
   /** Returns the user's connections, whose marks protect their clusters. */
   connections(): readonly ConnectionConfiguration[];
 }
-
-/** Milliseconds. A machine that is off never answers. */
-const maxSilence = 8000;
 
 /** The copies of data that it makes are deleted by `close`. */
 export async function openNodes({
@@ -75,16 +71,8 @@ export async function openNodes({
         const path = join(folder.path, `member-${copies.size}.tar.gz`);
         return isOnNode ? dataDirectory : fetchLog(host, path, programs, signal, dataDirectory).then(() => path);
       }),
-    answersSsh: async (host, signal) => {
-      try {
-        await runOnHost(host, '', programs, AbortSignal.any([signal, AbortSignal.timeout(maxSilence)]));
-        return true;
-      } catch (error) {
-        throwIfUnexpected(error);
-        throwIfAborted(signal);
-        return false;
-      }
-    },
+    askSsh: (host, signal) => askSsh(host, programs, signal),
+    askPort,
     openCluster: async (nodes, signal) => {
       const [{ host, endpoint, client }] = nodes;
       const alike = nodes.filter(node => node.endpoint === endpoint);

@@ -39,6 +39,10 @@ const reasons: Invocation['reasons'] = [
   [/connect to host|stdio forwarding failed|banner exchange|kex_exchange_identification/, 'unreachable'],
 ];
 
+/** What OpenSSH prints if no packet returns. A machine that refuses the connection is on. */
+export const sshSilence =
+  /connect(?: to host .*| failed): (?:Connection timed out|Operation timed out|No route to host|Host is down)/;
+
 /** Returns the arguments that every ssh process ends with. */
 function sshArguments(host: string, { isUnattended }: ProgramTools): readonly string[] {
   const [, user = '', name = '', port] = sshHostGrammar.exec(checkedName('ssh', host, sshHostGrammar)) ?? [];

@@ -4,6 +4,7 @@ import { groupBy } from '../../../core/base/collections';
 import { isEtcdscopeError } from '../../../core/base/errors';
 import type { ListedMember } from '../../../core/diagnosis/files/pastedOutput';
 import type { Member } from '../../../core/diagnosis/knownMember';
+import type { Peer } from '../../../core/nodes/nodeSetup';
 import { nameRun } from '../../../core/nodes/nodeStep';
 import {
   checkNewCluster,
@@ -53,6 +54,8 @@ export interface ChosenRun {
   readonly data?: RebuiltData;
   /** The run that has already restored the same backup. */
   readonly repeats?: string | undefined;
+  /** The machines that are declared gone, but that this machine could not ask. */
+  readonly notAsked?: readonly Peer[];
   /** Comes first, in a plan without other changes. */
   readonly freeing?: PlanChange<Button>;
 }
@@ -93,12 +96,18 @@ export async function decideRepair(survey: Survey, request: RepairRequest): Prom
     return isOpen ? decideRest(survey, earlier, isHealthy(survey)) : decideByCause(survey, situation);
   };
   const decision = await decide();
-  if ('reason' in decision || !decision.run.isNew) {
+  if ('reason' in decision) {
     return decision;
   }
-  return canCarryOut(decision.run.plan)
-    ? ((await checkGone(survey, decision.run.plan, gone)) ?? decision)
-    : refuse('byHand');
+  const { plan, steps } = decision.run;
+  if (!canCarryOut(plan)) {
+    return refuse('byHand');
+  }
+  if (!steps.some(({ step }) => step.kind === 'requireGone')) {
+    return decision;
+  }
+  const checked = await checkGone(survey, plan, gone);
+  return 'reason' in checked ? checked : { ...decision, ...checked };
 }
 
 function isHealthy({ diagnosis: { causes, cluster }, machines }: Survey): boolean {
@@ -171,11 +180,32 @@ function decideRest(survey: Survey, earlier: EarlierRepair, isObsolete: boolean)
   if (state === 'undo' || missing.length > 0) {
     return refuse(state === 'undo' ? 'undoing' : 'otherNodes', ...missing);
   }
+  if (!isObsolete && hasServedSince(survey, earlier)) {
+    return refuse('servedSince', earlier.plan.run);
+  }
   // An API server can work with what it has cached of the former data, so its restart is never omitted.
   const isHarmless = ({ part, step }: PlannedStep) =>
     part === 'verification' || (step.kind === 'restartKubernetes' && state === 'final');
   const steps = selectRemainingSteps(earlier);
   return continueWith(survey, earlier, isObsolete ? steps.filter(isHarmless) : steps);
+}
+
+/** Milliseconds. Stopping all members takes less, and each writes its database once more when it ends. */
+const maxStopTime = 5 * 60 * 1000;
+
+/** Returns true if the cluster has taken writes after its restore was interrupted. Nobody has agreed to lose those. */
+function hasServedSince({ machines }: Survey, { plan, state }: EarlierRepair): boolean {
+  if (!plan.kept || state !== 'reversible') {
+    return false;
+  }
+  const seen = BigInt(plan.seenRevision ?? plan.kept.revision);
+  return machines.some(({ member, writtenAt = 0, journalWrittenAt = 0 }) => {
+    const answer = member?.answer;
+    if (answer && answer.revision <= seen) {
+      return false;
+    }
+    return answer?.hasLeader || writtenAt > journalWrittenAt + maxStopTime;
+  });
 }
 
 function continueWith({ machines }: Survey, { plan, hosts }: EarlierRepair, steps: readonly PlannedStep[]): ChosenRun {
@@ -224,7 +254,8 @@ async function decideRestore(
     earlier?.state !== 'undone'
       ? earlier
       : undefined;
-  if (same && same.state !== 'finished' && !same.missing.some(host => situation.gone.includes(host))) {
+  const hasLostNode = same?.missing.some(host => situation.gone.includes(host));
+  if (same && same.state !== 'finished' && !hasLostNode && !hasServedSince(survey, same)) {
     return decideRest(survey, same, false);
   }
   if (situation.machines.some(machine => hasObstacle(survey.diagnosis, machine))) {

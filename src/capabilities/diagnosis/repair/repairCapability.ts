@@ -143,13 +143,14 @@ async function findMarks({ access, diagnosis, machines }: Survey) {
 }
 
 /** Returns what confirms a run that can lose writes: the first host. A surprise adds a word, so that a prepared command does not pass. */
-function textForLoss({ access }: Survey, { run, data, repeats }: ChosenRun): string | undefined {
+function textForLoss({ access }: Survey, { run, data, repeats, notAsked = [] }: ChosenRun): string | undefined {
   const { kept, discardsFounder } = run.plan;
   if (!(kept || discardsFounder) || !run.steps.some(({ part }) => part === 'reversible')) {
     return undefined;
   }
   const words = [
     access.hosts[0],
+    notAsked.length > 0 && 'not-asked',
     data?.isOfOtherCluster && 'other-cluster',
     data?.findings.some(({ level }) => level === 'bad') && 'incomplete',
     repeats && `again-${repeats}`,

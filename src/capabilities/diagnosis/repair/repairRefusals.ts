@@ -41,7 +41,9 @@ export function describeRefusal({
     case 'owner':
       return [
         l10n.t('A user other than root can change {1} on {0}', names, subject),
-        l10n.t('A repair trusts only files of root. Check its content, then correct its owner and its mode.'),
+        l10n.t(
+          'A repair trusts only files of root. Check its content. Then correct the owners and modes that namei -l shows for it.',
+        ),
       ];
     case 'setting':
       return [l10n.t('The setting {1} of {0} is missing, computed or not supported', names, subject), byHand];
@@ -95,7 +97,9 @@ export function describeRefusal({
     case 'notGone':
       return [
         l10n.t('Not gone: {0} still answers', names),
-        l10n.t('Name it with --ssh instead, repair the network, or turn the machine off.'),
+        l10n.t(
+          'A machine that refuses a connection or a user is on. Name it with --ssh instead, repair the network, or turn the machine off.',
+        ),
       ];
     case 'majorityIntact':
       return [
@@ -153,6 +157,11 @@ export function describeRefusal({
           'Start each such machine, and name it with --ssh. If it is lost for good, name it with --gone, beside --undo or --from. To give that repair up, rename {0} on each node.',
           journalFile,
         ),
+      ];
+    case 'servedSince':
+      return [
+        l10n.t('The restore {0} was interrupted, and the cluster has accepted writes since', names),
+        l10n.t('Finishing it would discard them. Close it with --undo, or plan a new restore with --from.'),
       ];
     case 'undoing':
       return [l10n.t('An undo was interrupted'), l10n.t('Finish it with --undo.')];

@@ -120,16 +120,18 @@ function causeSection(
   diagnosis: Diagnosis,
   broken: readonly Machine[] = [],
   gone: readonly Peer[] = [],
+  notAsked: readonly Peer[] = [],
 ): readonly ReportSection[] {
   const { verdict } = diagnosisView(diagnosis);
   const explained = diagnosis.causes
     .filter(({ id }) => lossesOfData.includes(id) || id === 'started-empty')
     .flatMap(({ members }) => members);
+  const silent = gone.filter(peer => !notAsked.includes(peer));
   const titles = [
     ...broken
       .filter(({ member }) => member && !explained.includes(member))
       .map(({ node }) => l10n.t('The data directory of {0} is empty or corrupted', shortened(node.host))),
-    ...(gone.length > 0 ? [l10n.t('Declared gone, and silent: {0}', listed(gone.map(labelPeer)))] : []),
+    ...(silent.length > 0 ? [l10n.t('Declared gone, and silent: {0}', listed(silent.map(labelPeer)))] : []),
     ...diagnosis.causes
       .filter(({ id }) => id !== 'peer-unreachable' || gone.length === 0)
       .map(cause => describeCause(diagnosis, cause).title),
@@ -182,7 +184,7 @@ export function repairQuestion({ run }: ChosenRun): string {
 /** Returns what the user must know before a run, the gravest first. */
 export function listLosses(
   { diagnosis }: Pick<Survey, 'diagnosis'>,
-  { run, data, repeats }: ChosenRun,
+  { run, data, repeats, notAsked = [] }: ChosenRun,
 ): readonly string[] {
   const { kind, kept, gone, discardsFounder, targets } = run.plan;
   if (!run.steps.some(({ part }) => part === 'reversible' || part === 'final')) {
@@ -199,6 +201,11 @@ export function listLosses(
   };
   const current = run.isNew ? findRealAnswer(diagnosis) : undefined;
   const lines: Lines = [
+    notAsked.length > 0 &&
+      l10n.t(
+        'This machine could not ask {0}. The survivors get no answer, but they can be the ones that are cut off. Check yourself that each such machine is off.',
+        listed(notAsked.map(labelPeer)),
+      ),
     repeats &&
       l10n.t(
         'This backup was already restored here, in the run {0}. Restoring it again discards all that was written since.',
@@ -266,7 +273,7 @@ export function planSections(survey: Survey, chosen: ChosenRun): readonly Report
       ),
   ];
   return [
-    ...(isNew ? causeSection(survey.diagnosis, chosen.broken, plan.gone) : []),
+    ...(isNew ? causeSection(survey.diagnosis, chosen.broken, plan.gone, chosen.notAsked) : []),
     { title: l10n.t('What You Lose'), items: asItems(listLosses(survey, chosen)), findings: data?.findings },
     ...(freeing?.consequences ?? []),
     ...(remaining.length > 0 ? [{ title: l10n.t('What Remains to Do'), items: asItems(remaining) }] : []),

@@ -3,6 +3,7 @@
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import type { Finding } from '../../../core/diagnosis/finding';
 import type { Peer } from '../../../core/nodes/nodeSetup';
+import { askGoneMachine, type MachineAnswer } from '../../../core/repair/goneMachines';
 import type { NodeShell } from '../../../core/repair/nodeShell';
 import type { RepairPlan } from '../../../core/repair/repairPlan';
 import { runNodeStep } from '../../../core/repair/runRepair';
@@ -10,6 +11,7 @@ import {
   findRealAnswer,
   hasObstacle,
   isFounder,
+  isNameOf,
   labelPeer,
   lossesOfData,
   type RepairRefusal,
@@ -80,22 +82,28 @@ export async function findBroken({ access, diagnosis, machines, signal }: Survey
   return broken;
 }
 
-/** Returns a refusal if a machine that is declared gone answers a survivor, or this machine: the survivors can be the ones that are cut off. */
+/** Returns a refusal if a machine that is declared gone answers a survivor or this machine; otherwise, those that this machine could not ask. */
 export async function checkGone(
   { access, shells, signal }: Survey,
   plan: RepairPlan,
   words: readonly string[],
-): Promise<RepairRefusal | undefined> {
+): Promise<RepairRefusal | { readonly notAsked: readonly Peer[] }> {
   const checks = plan.guards.filter(step => step.kind === 'requireGone');
-  const answersSurvivor = async (peer: Peer) => {
-    const results = await Promise.all(
-      checks.map(step =>
+  const survivors = checks.map(({ node }) => node);
+  const ask = async (peer: Peer): Promise<MachineAnswer> => {
+    const sshHosts = new Set([...words, ...access.hosts].filter(word => isNameOf(word, peer)));
+    const [here, ...onSurvivors] = await Promise.all([
+      askGoneMachine(peer, [...sshHosts], survivors, access, signal),
+      ...checks.map(step =>
         runNodeStep({ ...step, peerUrls: [peer.peerUrl] }, plan.run, shells.get(step.node.host) as NodeShell),
       ),
-    );
-    return results.every(({ isSuccess }) => isSuccess) ? [] : [labelPeer(peer)];
+    ]);
+    return onSurvivors.every(({ isSuccess }) => isSuccess) ? here : 'answers';
   };
-  const answersHere = async (word: string) => ((await access.answersSsh(word, signal)) ? [word] : []);
-  const answering = (await Promise.all([...plan.gone.map(answersSurvivor), ...words.map(answersHere)])).flat();
-  return answering.length > 0 ? refuse('notGone', ...new Set(answering)) : undefined;
+  const answers = await Promise.all(plan.gone.map(ask));
+  const answering = plan.gone.filter((_, index) => answers[index] === 'answers');
+  if (answering.length > 0) {
+    return refuse('notGone', ...answering.map(labelPeer));
+  }
+  return { notAsked: plan.gone.filter((_, index) => answers[index] === 'notAsked') };
 }
