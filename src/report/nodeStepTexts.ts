@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { distributionOf } from '../core/nodes/distributions';
 import { kubeadmCertificates } from '../core/nodes/distributions/kubeadm';
 import { writeCommands } from '../core/nodes/nodeScript';
 import type { NodeStep } from '../core/nodes/nodeStep';
@@ -8,13 +9,7 @@ import { nameText } from './messageText';
 export function describeNodeStep(step: NodeStep): string {
   switch (step.kind) {
     case 'setFlags':
-      return writeCommands(step)
-        ? l10n.t('Change the settings')
-        : Object.entries(step.flags)
-            .map(([name, value]) =>
-              value === null ? l10n.t('Remove the setting {0}', `--${name}`) : l10n.t('Set {0}', `--${name}=${value}`),
-            )
-            .join('. ');
+      return writeCommands(step) ? l10n.t('Change the settings') : describeFlags(step);
     case 'issueCertificate':
       return l10n.t('Issue the certificate {0} from the CA', kubeadmCertificates[step.role].name);
     case 'removeMember':
@@ -31,6 +26,17 @@ export function describeNodeStep(step: NodeStep): string {
   }
 }
 
+function describeFlags({ node, flags }: NodeStep<'setFlags'>): string {
+  const changes = Object.entries(flags).map(([name, value]) =>
+    value === null ? l10n.t('Remove the setting {0}', `--${name}`) : l10n.t('Set {0}', `--${name}=${value}`),
+  );
+  const { flagsSetting } = distributionOf(node);
+  if (flagsSetting) {
+    changes.push(l10n.t('See {0}', flagsSetting));
+  }
+  return changes.join('. ');
+}
+
 function fixedTexts() {
   const show = l10n.t('Show the state of etcd');
   return {
@@ -42,7 +48,7 @@ function fixedTexts() {
     checkSnapshot: l10n.t('Check the digest, the free space, the release and the encryption keys'),
     requireMajority: l10n.t('Prove that the other members are a working majority'),
     requireDown: l10n.t('Check that the member is still down'),
-    checkRole: l10n.t('Check the setting server'),
+    checkRole: l10n.t('Check that the settings fit the role of this node'),
     saveSnapshot: l10n.t('Save a snapshot'),
     stageData: l10n.t('Restore the snapshot beside the current data'),
     stopApiServer: l10n.t('Stop the API server'),
@@ -50,6 +56,8 @@ function fixedTexts() {
     setAside: l10n.t('Set the data aside'),
     swapData: l10n.t('Set the data aside, and put the restored data in its place'),
     resetCluster: l10n.t('Restore the first node'),
+    createJoinToken: l10n.t('Create a token for joining'),
+    useJoinToken: l10n.t('Install the token for joining'),
     start: l10n.t('Start etcd'),
     launch: l10n.t('Start etcd'),
     restart: l10n.t('Restart etcd'),

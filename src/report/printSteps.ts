@@ -87,11 +87,21 @@ export function comment(text: string): string {
   return `# ${text.replaceAll(/[^\p{L}\p{N} .,:/=@_[\]…，。：-]/gu, '?')}`;
 }
 
-/** Returns the warning for steps that follow the documentation of a system, and were never run on it. */
+/** Returns what was not run of the steps for a system; undefined if tests run them. */
 export function untriedText(system: NodeSetup['system']): string | undefined {
-  const { isTried, label } = distributionOf({ system });
-  if (isTried) {
-    return undefined;
+  const { trial, label } = distributionOf({ system });
+  switch (trial) {
+    case 'inTests':
+      return undefined;
+    case 'once':
+      return l10n.t(
+        'These steps were tried once on three control plane nodes of {0}. They were not run with workers or behind a load balancer.',
+        label,
+      );
+    case 'never':
+      return l10n.t(
+        'These steps follow the documentation and the source of {0}. They were not run on that system.',
+        label,
+      );
   }
-  return l10n.t('These steps follow the documentation and the source of {0}. They were not run on that system.', label);
 }

@@ -18,7 +18,7 @@ export function writeCommands<Kind extends StepKind>(step: NodeStep<Kind>, run =
 
 /** Returns true if a step runs on the user's machine, and not on its node. */
 export function isLocalStep({ kind, node }: NodeStep): boolean {
-  return kind === 'rebuild' || kind === 'upload' || !distributionOf(node).hasShell;
+  return kind === 'rebuild' || kind === 'upload' || kind === 'createJoinToken' || !distributionOf(node).hasShell;
 }
 
 /**

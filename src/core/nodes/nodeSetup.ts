@@ -1,9 +1,9 @@
 /** The distributions that have procedures, as `--system` names them. The compiler asks for all that a new one requires. */
-export const systems = ['kubeadm', 'systemd', 'k3s', 'rke2', 'openshift', 'talos'] as const;
+export const systems = ['kubeadm', 'systemd', 'k0s', 'k3s', 'rke2', 'openshift', 'talos'] as const;
 export type System = (typeof systems)[number];
 
 /** Also those of which only the paths are known. */
-export type DistributionId = System | 'canonical' | 'minikube' | 'k0s' | 'microk8s' | 'kubespray';
+export type DistributionId = System | 'canonical' | 'minikube' | 'microk8s' | 'kubespray';
 
 /** Paths on a node. */
 export interface ClientFiles {

@@ -48,7 +48,7 @@ export interface StepFields {
   /** Proves that the machines of some members answer no packet of this node. */
   requireGone: { readonly peerUrls: readonly string[] };
   requireNoLaterWrites: { readonly revision: number };
-  /** Checks that a server of k3s or RKE2 is configured for joining the others, or else for a reset. */
+  /** Checks that a node whose distribution manages its members is configured for joining the others, or else for a restore. */
   checkRole: { readonly joins: boolean };
   saveSnapshot: object;
   /** Restores the uploaded snapshot beside the current data. */
@@ -66,6 +66,9 @@ export interface StepFields {
   setFlags: { readonly flags: Readonly<Record<string, string | null>> };
   /** Restores with the procedure of the distribution. */
   resetCluster: { readonly file: string };
+  /** Runs on the user's machine: has a working node create a token, and puts it into the work folder. */
+  createJoinToken: { readonly from: NodeSetup };
+  useJoinToken: object;
   start: object;
   restart: object;
   /** Runs a new member by hand. `quota` is in bytes. */

@@ -26,6 +26,7 @@ export interface RepairRefusal {
   readonly reason:
     | NonNullable<Machine['doubt']>['reason']
     | 'byHand'
+    | 'restoreByHand'
     | 'obstacle'
     | 'twins'
     | 'unreached'

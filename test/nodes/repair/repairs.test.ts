@@ -24,6 +24,8 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const members = ['cp1', 'cp2', 'cp3'] as const;
 const repaired = /✓ Repaired: the members agree, a write succeeds, and kubectl works.*exit 0$/s;
 const refused = (reason: string) => new RegExp(`${reason}.*exit 2$`, 's');
+const startUnit =
+  'flock /var/lib/etcdscope/lock rm -f /etc/systemd/system/etcd.service.d/*stopped*; systemctl daemon-reload; systemctl start --no-block etcd';
 const restoreAlone = 'rm -r /var/lib/etcd; /share/etcdutl snapshot restore /root/own.db --data-dir /var/lib/etcd';
 
 describe('etcdscope repair on real nodes', function () {
@@ -62,6 +64,9 @@ describe('etcdscope repair on real nodes', function () {
     await nodes.on('cp1', `until ${etcdctl} endpoint health --cluster; do sleep 1; done`);
     await repair(`${allHosts} --yes`, /Nothing to repair.*exit 0$/s);
     await repair('--ssh cp1 --gone cp3 --yes --confirm cp1', refused('cp3 still answers'));
+    await nodes.on('cp1', 'ip route add unreachable 10.77.0.13');
+    await repair('--ssh cp1 --gone stranger@cp3 --yes --confirm cp1', refused('cp3 still answers'));
+    await nodes.on('cp1', 'ip route del unreachable 10.77.0.13');
     await nodes.on('cp2', corruptDatabase);
     await repair(allHosts, refused('Replace the data of cp2.*Nothing was changed'));
     await onAll('[ ! -e /var/lib/etcdscope ]');
@@ -157,6 +162,10 @@ describe('etcdscope repair on real nodes', function () {
     await expectValue('later');
     const restore = `${allHosts} --from /share/unit.db --yes --confirm cp1`;
     await interrupt(restore, 'Stop etcd (cp2)');
+    await onAll(startUnit);
+    await nodes.on('cp1', 'until /share/etcdctl put /key served; do sleep 1; done');
+    await nodes.on('cp3', 'systemctl stop etcd');
+    await repair(`${allHosts} --yes --confirm cp1`, refused('has accepted writes since'));
     await repair(`${allHosts} --undo --yes`, /is undone.*exit 0$/s);
     await repair(restore, /Repaired.*exit 0$/s);
     await expectValue('saved');

@@ -58,7 +58,7 @@ describe('the diagnosis of a few pasted lines', () => {
     );
     assert.match(
       report,
-      /DATA_DIRECTORY.*=URL_OF_A_HEALTHY_MEMBER etcdctl member add MEMBER_NAME --learner --peer-urls=PEER_URL.*=the list that/s,
+      /DATA_DIRECTORY.*=URL_OF_A_HEALTHY_MEMBER \S+etcdctl member add MEMBER_NAME --learner --peer-urls=PEER_URL.*=the list that/s,
     );
     assert.doesNotMatch(report, /127\.0\.0\.1\S+ etcdctl member|\/var\/lib\/etcd\b|undefined|On Downloads/);
   });

@@ -39,6 +39,11 @@ const systemTexts: Readonly<Record<System, () => SystemText>> = {
       'etcdctl and etcdutl 3.5.10 or newer on each machine. With TLS or users, export ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY or ETCDCTL_USER there.',
     ),
   }),
+  k0s: () => ({
+    needs: l10n.t(
+      'On a new machine, the folder pki from the archive of k0s backup, in the data directory of k0s. The first controller keeps its own k0s.yaml, and the others join it with new tokens.',
+    ),
+  }),
   k3s: () => ({ needs: tokenText() }),
   rke2: () => ({ needs: `${tokenText()} ${l10n.t('All Pods on the servers are stopped.')}` }),
   openshift: () => ({

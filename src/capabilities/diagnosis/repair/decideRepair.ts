@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../../core/base/collections';
 import { isEtcdscopeError } from '../../../core/base/errors';
+import { shellWord } from '../../../core/base/shellWord';
 import type { ListedMember } from '../../../core/diagnosis/files/pastedOutput';
 import type { Member } from '../../../core/diagnosis/knownMember';
 import type { Peer } from '../../../core/nodes/nodeSetup';
@@ -38,6 +39,7 @@ import type { Machine } from '../../../core/repair/surveyMachine';
 import type { Button } from '../../../report/buttons';
 import type { PlanChange } from '../../maintenance/operations/changeOfPlan';
 import { freeSpaceChange } from '../../maintenance/operations/freeSpaceCapability';
+import { restorePlanCommand } from '../remedies';
 import { prepareBackup, prepareSurvivors, type RebuiltData } from './prepareData';
 import { checkGone, findBroken, type Survey } from './surveyNodes';
 
@@ -81,6 +83,10 @@ export async function decideRepair(survey: Survey, request: RepairRequest): Prom
   }
   if (refusal?.reason === 'system' && !isAsked && !isOpen && isOnlyFull(survey)) {
     return decideFreeing(survey, { ...survey, gone, broken: [], run: nameRun() });
+  }
+  const unsupported = survey.machines.find(({ doubt }) => doubt?.reason === 'system')?.node;
+  if (refusal?.reason === 'system' && unsupported && request.from !== undefined) {
+    return { ...refusal, reason: 'restoreByHand', subject: restorePlanCommand(unsupported, shellWord(request.from)) };
   }
   if (refusal) {
     return refusal;

@@ -29,6 +29,11 @@ export function describeRefusal({
         l10n.t('etcd on {0} is neither the static Pod of kubeadm nor the unit etcd: {1}', names, subject),
         byHand,
       ];
+    case 'restoreByHand':
+      return [
+        l10n.t('etcdscope restores only the static Pod of kubeadm and the unit etcd, and {0} has neither', names),
+        l10n.t('This command prints the steps: {0}', given),
+      ];
     case 'moved':
       return [
         l10n.t('The manifest of etcd on {0} was moved away', names),

@@ -17,6 +17,8 @@ export interface Layout {
   readonly manifests?: string;
   /** Files with settings of etcd, as patterns of the shell. */
   readonly settingsFiles?: readonly string[];
+  /** Where the user sets the flags of etcd, if the distribution passes them on. */
+  readonly flagsSetting?: string;
   /** NODE stands for the short host name. */
   readonly client?: Required<ClientFiles>;
   /** The folders of the certificates that its API servers use. Defaults to that of `client`. */
@@ -60,8 +62,8 @@ export interface Distribution extends Layout {
   planRejoin(rejoin: Rejoin): readonly NodeStep[];
   /** Undefined if its steps are only printed. */
   readonly execution: Execution | undefined;
-  /** False if its steps follow its documentation, and were never run on it. */
-  readonly isTried: boolean;
+  /** Whether its steps have run on it: `once` by hand, on a control plane without workers. */
+  readonly trial: 'inTests' | 'once' | 'never';
   /** False if its steps run on the user's machine. */
   readonly hasShell: boolean;
   /** What starts and stops etcd. A `program` is that of the distribution. */

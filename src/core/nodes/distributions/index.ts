@@ -12,6 +12,7 @@ import {
   type MemberTraces,
   usualDataDirectory,
 } from './distribution';
+import { k0s } from './k0s';
 import { kubeadm } from './kubeadm';
 import { openshift } from './openShift';
 import { other } from './other';
@@ -32,13 +33,6 @@ const minikube: Layout = {
   service: 'kubelet',
   manifests,
   client: apiServerClientIn('/var/lib/minikube/certs'),
-};
-
-const k0s: Layout = {
-  label: 'k0s',
-  dataDirectory: '/var/lib/k0s/etcd',
-  service: 'k0scontroller',
-  client: apiServerClientIn('/var/lib/k0s/pki'),
 };
 
 const microk8s: Layout = {

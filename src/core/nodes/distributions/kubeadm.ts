@@ -7,6 +7,7 @@ import {
   commonDriver,
   createWorkFolder,
   etcdctl,
+  hasTools,
   isStopped,
   linkTools,
 } from '../drivers/commonDriver';
@@ -117,7 +118,7 @@ const driver: Driver = {
     'mkdir -p "$work/image"',
     `! is_trusted ctr || ! ctr -n k8s.io images mount "$image" "$work/image" ||\n  { install "$work"/image/usr/local/bin/etcd?tl "$work/bin/" && ctr -n k8s.io images unmount --rm "$work/image"; }`,
     ...linkTools(),
-    check(`${etcdctl} version`, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
+    check(hasTools, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
   ],
   checkLauncher: () => [
     findManifest,
@@ -218,7 +219,7 @@ export const kubeadm: Distribution = {
     isInUsualPlace: ({ launcher }) =>
       [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`),
   },
-  isTried: true,
+  trial: 'inTests',
   hasShell: true,
   startedBy: 'kubelet',
   isPlainEtcd: false,

@@ -59,7 +59,7 @@ export const openshift: Distribution = {
   },
   planRejoin: rejoinWithEtcdctl,
   execution: undefined,
-  isTried: false,
+  trial: 'never',
   hasShell: true,
   startedBy: 'kubelet',
   isPlainEtcd: false,

@@ -14,7 +14,7 @@ export const other: Distribution = {
   planRestore: restoreEachMember,
   planRejoin: rejoinWithEtcdctl,
   execution: undefined,
-  isTried: true,
+  trial: 'inTests',
   hasShell: true,
   startedBy: 'unknown',
   isPlainEtcd: true,

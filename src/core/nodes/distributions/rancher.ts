@@ -5,7 +5,8 @@
 
 import { shellWord } from '../../base/shellWord';
 import { commonDriver, createWorkFolder, requireStopped } from '../drivers/commonDriver';
-import { check, type Driver, patience, snapshotFile, waitUntil } from '../drivers/driver';
+import { awaitRevision } from '../drivers/controlPlaneSteps';
+import { check, type Driver, snapshotFile } from '../drivers/driver';
 import type { NodeSetup } from '../nodeSetup';
 import { type NodeStep, stepsOn } from '../nodeStep';
 import { guardRejoin, type Rejoin } from '../planRejoin';
@@ -81,17 +82,7 @@ function createDriver(program: Program, unit: string): Driver {
       `${kubectlAt(through[0])} delete node ${shellWord(node.name.replace(memberSuffix, ''))} --ignore-not-found --timeout=2m`,
     ],
     renewCertificates: () => [`systemctl stop ${unit}`, `${program} certificate rotate`, `systemctl start ${unit}`],
-    awaitMember: ({ minRevision }) => [
-      waitUntil(
-        patience.start,
-        `revision=$(${kubectl} get --raw='/api/v1/namespaces?limit=1' | grep -oE '"resourceVersion":"[0-9]+' | grep -m 1 -oE '[0-9]+')`,
-        'The server does not serve.',
-      ),
-      check(
-        `[ "$revision" -ge ${minRevision} ]`,
-        'The server has started with different data. Change no other server.',
-      ),
-    ],
+    awaitMember: ({ minRevision }) => awaitRevision(kubectl, minRevision),
   };
 }
 
@@ -136,6 +127,7 @@ function define(program: Program, layout: Required<Pick<Layout, 'label' | 'servi
     dataDirectory: `${folder}/db/etcd`,
     settingsFiles: [`${folder}/db/etcd/config`],
     client: clientIn(`${folder}/tls/etcd`, 'server-ca.crt', 'client'),
+    flagsSetting: 'config.yaml: etcd-arg',
     memberSuffix,
     isRecognized: ({ dataDirectory, programs }) =>
       dataDirectory.includes(`/rancher/${program}/`) || programs.includes(program),
@@ -143,7 +135,7 @@ function define(program: Program, layout: Required<Pick<Layout, 'label' | 'servi
     planRestore,
     planRejoin,
     execution: undefined,
-    isTried: false,
+    trial: 'never',
     hasShell: true,
     startedBy: 'program',
     isPlainEtcd: false,

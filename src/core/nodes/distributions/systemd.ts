@@ -7,6 +7,7 @@ import {
   commonDriver,
   createWorkFolder,
   etcdctl,
+  hasTools,
   linkTools,
   requireStopped,
 } from '../drivers/commonDriver';
@@ -88,10 +89,7 @@ const driver: Driver = {
   provideTools: ({ node }) => [
     findProgram(node),
     ...linkTools(`"\${program%/*}"`),
-    check(
-      `${etcdctl} version`,
-      'Install etcdctl and etcdutl beside etcd. Only root may be able to change them and their folder.',
-    ),
+    check(hasTools, 'Install etcdctl and etcdutl beside etcd. Only root may be able to change them and their folder.'),
   ],
   checkLauncher: ({ node }) => [
     check(
@@ -162,7 +160,7 @@ export const systemd: Distribution = {
   planRestore: restoreEachMember,
   planRejoin: rejoinWithEtcdctl,
   execution: { settingsPaths: '"$@"', isInUsualPlace: () => true },
-  isTried: true,
+  trial: 'inTests',
   hasShell: true,
   startedBy: 'unit',
   isPlainEtcd: true,

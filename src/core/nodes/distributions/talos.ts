@@ -52,7 +52,7 @@ export const talos: Distribution = {
   }),
   planRejoin: rejoinWithEtcdctl,
   execution: undefined,
-  isTried: false,
+  trial: 'never',
   hasShell: false,
   startedBy: 'program',
   isPlainEtcd: false,

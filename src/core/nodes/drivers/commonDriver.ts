@@ -1,6 +1,6 @@
 /** The steps that are the same wherever etcdctl and the data directory can be reached. Source: etcd.io, "Operations guide". */
 
-import { shellWord } from '../../base/shellWord';
+import { shellWord, singleQuoted } from '../../base/shellWord';
 import type { NodeSetup } from '../nodeSetup';
 import type { ListedAs, NodeStep } from '../nodeStep';
 import { hostOf, peerPortOf } from '../urlParts';
@@ -21,6 +21,7 @@ const logBytes = 256 * 1024 ** 2;
 /** Never from the PATH, where a different user can have put them. See `provideTools`. */
 export const etcdctl = '"$work"/bin/etcdctl';
 const etcdutl = '"$work"/bin/etcdutl';
+export const hasTools = `[ -e ${etcdctl} ] && ${etcdctl} version`;
 
 /** Returns the commands that provide the tools from the first place that only root can change. @param folder Quoted; searched first. */
 export function linkTools(folder = '/usr/local/bin'): Commands {
@@ -81,8 +82,11 @@ function changeMembers(step: Parameters<typeof findRow>[0], isDone: string, chan
   return [waitUntil(seconds, attempt.join(' &&\n  '), 'etcd has refused the change of its members.')];
 }
 
-function sshCommand({ host }: NodeSetup): string {
-  return `ssh ${/^\w/.test(host) ? '' : '-- '}${shellWord(host)}`;
+/** Returns a command for the user's machine. ssh passes its argument to a shell, so the script is quoted twice. */
+export function runAsRootOn({ host }: NodeSetup, script: string): string {
+  const remote = `sudo sh -c ${singleQuoted(script)}`;
+  const quoted = /["$`\\!]/.test(remote) ? singleQuoted(remote) : `"${remote}"`;
+  return `ssh ${/^\w/.test(host) ? '' : '-- '}${shellWord(host)} ${quoted}`;
 }
 
 /** Returns the command that checks that a file leaves etcd enough room. @param folder Quoted. */
@@ -109,10 +113,10 @@ export const commonDriver = {
   upload: ({ node, file }, run) => {
     const folder = findWorkFolder(node, run);
     const receive = `umask 077 && mkdir -p ${folder} && cat >${folder}/snapshot.db`;
-    return [`${sshCommand(node)} "sudo sh -c '${receive}'" <${shellWord(file)}`];
+    return [`${runAsRootOn(node, receive)} <${shellWord(file)}`];
   },
   prepare: () => [createWorkFolder],
-  provideTools: () => [...linkTools(), check(`${etcdctl} version`, 'Install etcdctl where only root can change it.')],
+  provideTools: () => [...linkTools(), check(hasTools, 'Install etcdctl where only root can change it.')],
   checkLauncher: () => checkDataOwner,
   checkSnapshot: ({ bytes }) => [
     // The last 32 bytes of a snapshot are the SHA-256 of the rest.

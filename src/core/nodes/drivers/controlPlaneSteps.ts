@@ -61,6 +61,18 @@ export function checkKeyNames(names: readonly string[]): Commands {
   return names.length > 0 ? [...findEncryptionConfiguration, ...checks] : [];
 }
 
+/** Returns the commands that wait for a member through its API server, on a node without etcdctl. */
+export function awaitRevision(kubectl: string, minRevision: bigint): Commands {
+  return [
+    waitUntil(
+      patience.start,
+      `revision=$(${kubectl} get --raw='/api/v1/namespaces?limit=1' | grep -oE '"resourceVersion":"[0-9]+' | grep -m 1 -oE '[0-9]+')`,
+      'The server does not serve.',
+    ),
+    check(`[ "$revision" -ge ${minRevision} ]`, 'The server has started with different data. Change no other server.'),
+  ];
+}
+
 export const controlPlaneSteps = {
   // It has no state, and takes up to a minute to end on request.
   stopApiServer: () => [

@@ -100,6 +100,17 @@ describe('the steps of a restore', () => {
     }
   });
 
+  it('have commands for all that a distribution plans for a restore', () => {
+    for (const system of systems) {
+      const nodes = [assumeSetup(system, { name: 'a' }), assumeSetup(system, { name: 'b' })] as const;
+      const needs = { bytes: 1, release: '3.6', keyNames: [] };
+      const restore = { nodes, apiServers: nodes, file: 'a', needs, bump: 1n, minRevision: 1n };
+      const steps = Object.values(distributionOf({ system }).planRestore(restore)).flat();
+      const withoutCommands = steps.filter(step => !writeCommands(step)).map(({ kind }) => kind);
+      assert.deepEqual(withoutCommands, [], system);
+    }
+  });
+
   it('start at a revision above that of any earlier restore, also from an older snapshot', () => {
     const now = Date.UTC(2027, 0, 1);
     const [first, tenMinutes, writes] = [chooseRevision(5_000_000n, now), 600_000, 1_000_000n];
