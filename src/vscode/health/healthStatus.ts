@@ -8,7 +8,7 @@ import {
   type Wording,
 } from '../../capabilities/health';
 import type { EtcdscopeError } from '../../core/base/errors';
-import type { CheckId, CheckStatus } from '../../core/health/healthReport';
+import type { CheckStatus } from '../../core/health/healthReport';
 import { commands } from '../../manifest/commands';
 import { problemText } from '../../report/errors/problemText';
 import { numberText } from '../../report/messageText';
@@ -33,12 +33,12 @@ export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[]
   const isUnreached = outcome.kind === 'unreached';
   // A single endpoint says nothing about the other members.
   const isDown = isUnreached && outcome.configuration.endpoints.length > 1;
-  const outage = isDown ? l10n.t('not reachable') : outageOf(grave);
+  const outage = isDown ? l10n.t('not reachable') : grave.find(({ alert }) => alert?.outage)?.alert?.outage;
   const verdict = decideVerdict(outcome);
   return {
     subject: healthSubject(),
     summary: outage ?? (isUnreached ? l10n.t('not reachable') : summaryOf(verdict, grave.length)),
-    threat: threatOf(grave),
+    threat: grave.find(({ alert }) => alert?.threat)?.alert?.threat,
     problems: isUnreached ? [problemText(outcome.error, wording).sentence] : grave.map(({ found }) => found),
     hasPlaintext: grave.some(({ id }) => id === 'secretsEncryption'),
     isOutage: outage !== undefined,
@@ -71,32 +71,4 @@ function summaryOf(verdict: CheckStatus, problems: number): string {
     return verdictWord(verdict);
   }
   return problems === 1 ? l10n.t('1 problem') : l10n.t('{count} problems', { count: numberText(problems) });
-}
-
-/** Returns what can become an outage of a cluster that still works; undefined if all findings can wait. */
-function threatOf(grave: readonly CheckView[]): string | undefined {
-  const texts: Readonly<Partial<Record<CheckId, string>>> = {
-    quorum: l10n.t('member not reachable'),
-    endpointHealth: l10n.t('member unhealthy'),
-    certificateExpiry: l10n.t('certificate expiry'),
-    quotaUse: l10n.t('little space left'),
-  };
-  return grave
-    .filter(({ id, status }) => ['quorum', 'endpointHealth'].includes(id) || status === 'critical')
-    .flatMap(({ id }) => texts[id] ?? [])[0];
-}
-
-/** Returns the problem because of which etcd does not accept writes, or must not be trusted; undefined if there is none. */
-function outageOf(grave: readonly CheckView[]): string | undefined {
-  const texts: Readonly<Partial<Record<CheckId, string>>> = {
-    quorum: l10n.t('quorum lost'),
-    alarmNoSpace: l10n.t('NOSPACE alarm'),
-    alarmCorrupt: l10n.t('CORRUPT alarm'),
-    alarmOther: l10n.t('alarm'),
-    endpointHealth: l10n.t('not reachable'),
-  };
-  // A warning about the quorum or the members means that there still is one.
-  return grave
-    .filter(({ id, status }) => !['quorum', 'endpointHealth'].includes(id) || status === 'critical')
-    .flatMap(({ id }) => texts[id] ?? [])[0];
 }

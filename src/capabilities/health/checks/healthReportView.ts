@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
-import type { CheckId } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
 import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
@@ -35,20 +34,6 @@ import type { AdviceAction, CheckItem } from './texts/checkText';
 import { inspectProcesses } from './texts/operatorCommands';
 
 export type HealthButton = PlainButton<'copyHealthSummary' | 'exportHealthReport'>;
-
-/** The command that usually removes the cause of a problem. */
-const usualRemedies: Readonly<Partial<Record<CheckId, AdviceAction>>> = {
-  alarmNoSpace: 'freeSpace',
-  quotaUse: 'freeSpace',
-  databaseSize: 'freeSpace',
-  reclaimableSpace: 'freeSpace',
-  compaction: 'freeSpace',
-  endpointHealth: 'replaceMember',
-  unstartedMembers: 'removeMember',
-  memberNodes: 'removeMember',
-  peerUrls: 'editPeerUrls',
-  learners: 'promoteMember',
-};
 
 /** All others change the cluster, and end with a refusal if there is no quorum. */
 const possibleWithoutQuorum: ReadonlySet<AdviceAction> = new Set([
@@ -151,17 +136,10 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       ],
       // As one block: the commands build on each other.
       commands: commandsToShow.length === 0 ? [] : [commandsToShow.join('\n')],
-      ...actionsOf((advice.remedies ?? usualRemedy(view)).filter(isPossible)),
+      ...actionsOf(view.remedies.filter(isPossible)),
     };
   });
   return findings.length === 0 ? [] : [{ title: l10n.t('What Needs Attention'), findings }];
-}
-
-function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly AdviceAction[] {
-  // An endpoint of the connection that leads to no member is no member to replace.
-  const isAboutMember = view.members.length === 0 || membersOf(view).some(({ name }) => name !== '');
-  const remedy = isAboutMember ? usualRemedies[view.id] : undefined;
-  return [...(view.id === 'endpointHealth' ? (['diagnose'] as const) : []), ...(remedy ? [remedy] : [])];
 }
 
 function actionsOf(remedies: readonly AdviceAction[]): Pick<ReportFinding, 'action' | 'nextActions'> {

@@ -22,7 +22,7 @@ import { ageText } from '../../../report/messageText';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import { withoutPeriod } from '../../../report/sentences';
 import { type HealthResult, storesKubernetes } from './healthOutcome';
-import type { Advice, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
+import type { Advice, AdviceAction, Alert, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
 import { checkTexts } from './texts/checkTexts';
 import { limitText, quantityText } from './texts/measureText';
 
@@ -52,6 +52,9 @@ export interface CheckView {
   /** Markdown without text from the cluster. */
   readonly why: string;
   readonly advice: Advice;
+  /** The buttons, in the order of their use. */
+  readonly remedies: readonly AdviceAction[];
+  readonly alert: Alert | undefined;
 }
 
 /** Returns the texts of all checks in a report, the most severe first. */
@@ -93,6 +96,7 @@ function viewOf<Id extends CheckId>(
   const found = measured === undefined ? undefined : text.found(measured, check);
   const reason = explainProblem(check, { facts, wording });
   const sentence = (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.');
+  const advice = text.advice(check, cluster);
   return {
     id,
     status,
@@ -105,7 +109,9 @@ function viewOf<Id extends CheckId>(
     members: members.map(member => memberView(member, text, check, { facts, wording })).sort(byName),
     ...(threshold && hasNumber(threshold) && { limit: limitOf(threshold, check.allowance, text) }),
     why: text.why,
-    advice: text.advice(check, cluster),
+    advice,
+    remedies: advice.remedies ?? text.usualRemedies,
+    alert: status === 'warning' || status === 'critical' ? text.alerts[status] : undefined,
   };
 }
 

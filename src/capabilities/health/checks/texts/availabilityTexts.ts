@@ -11,252 +11,280 @@ import {
   unusedHostAdvice,
 } from '../../../../report/quorumText';
 import { withoutPeriod } from '../../../../report/sentences';
-import type { Cluster, TextsOf } from './checkText';
+import type { CheckTexts, Cluster } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
 
-/** Texts about the availability of the members and of the cluster. */
-export const availabilityTexts: TextsOf<
-  | 'endpointHealth'
-  | 'livez'
-  | 'readyz'
-  | 'advertisedAddresses'
-  | 'peerUrls'
-  | 'quorum'
-  | 'noVoter'
-  | 'forceNewCluster'
-  | 'memberCount'
-  | 'unstartedMembers'
-  | 'unusedEndpoints'
-  | 'proposalTimeout'
-  | 'learners'
-> = () => ({
-  endpointHealth: {
-    name: l10n.t('Member health'),
-    found: describeMemberHealth,
-    said: ({ status, problem, details = [] }) =>
-      status !== 'unknown' && problem?.code === 'notAsked'
-        ? l10n.t('no other member is connected to it')
-        : details.join(', '),
-    why: l10n.t('A member is healthy if it answers a linearizable read, which requires a quorum.'),
-    advice: (check, cluster) => ({ text: adviseOnUnhealthyMembers(check, cluster), commands: inspectMembers(cluster) }),
-  },
-  livez: {
-    name: l10n.t('Liveness'),
-    found: ({ ok, asked }) =>
-      ok === asked
-        ? l10n.t('All reachable members pass the liveness check')
-        : l10n.t('{ok} of {asked} members pass the liveness check', numberTexts({ ok, asked })),
-    why: l10n.t(
-      '`/livez` fails if a member cannot read its own data. A supervisor such as the kubelet then restarts it.',
-    ),
-    advice: () => ({
-      text: l10n.t(
-        'Search the log of the member for the failed checks listed here. If its disk is full or slow, fix that first.',
-      ),
-    }),
-  },
-  readyz: {
-    name: l10n.t('Readiness'),
-    found: ({ ok, asked }) =>
-      ok === asked
-        ? l10n.t('All reachable members pass the readiness check')
-        : l10n.t('{ok} of {asked} members pass the readiness check', numberTexts({ ok, asked })),
-    why: l10n.t(
-      '`/readyz` fails if a member should not receive traffic: it has no contact with a quorum, it is a learner, or its data is corrupted.',
-    ),
-    advice: (_check, { etcdctl }) => ({
-      text: l10n.t(
-        'The failed checks are listed here: `linearizable_read` means no contact with a quorum, `data_corruption` corrupted data, `non_learner` a learner.',
-      ),
-      commands: [etcdctl(['endpoint', 'status', '--cluster', '-w', 'table'])],
-    }),
-  },
-  advertisedAddresses: {
-    name: l10n.t('Advertised client URLs'),
-    found: ({ tried, failed }) =>
-      failed === 0
-        ? l10n.t('All advertised client URLs lead to their members')
-        : l10n.t(
-            '{failed} of {tried} advertised client URLs do not lead to their member from this machine',
-            numberTexts({ failed, tried }),
-          ),
-    why: l10n.t('Clients that discover the members, such as `etcdctl --cluster`, connect to these URLs.'),
-    advice: (check, { etcdctl }) => ({
-      text: failing(check).some(({ problem }) => wrongEverywhere.has(problem?.facts.reason))
-        ? l10n.t(
-            'An address such as `0.0.0.0` or `localhost` leads no client on a different machine or in a different container to the member. Set `--advertise-client-urls` to an address at which clients reach it, and restart it.',
-          )
-        : l10n.t(
-            'If these addresses are meant for a network that this machine is not in, nothing has to be done. Otherwise correct `--advertise-client-urls` of the member and restart it.',
-          ),
-      commands: [etcdctl(['member', 'list', '-w', 'table'])],
-    }),
-  },
-  peerUrls: {
-    name: l10n.t('Peer URLs'),
-    found: ({ unreached, moved }) => {
-      if (moved !== undefined) {
-        return l10n.t('The peer URL of the only member is on a different address than its client URL');
-      }
-      return unreached === 1
-        ? l10n.t('1 member works, but the others cannot connect to its peer URL')
-        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
-            unreached: numberText(unreached),
-          });
+/** Returns the texts about the availability of the members and of the cluster. */
+export function availabilityTexts() {
+  return {
+    endpointHealth: {
+      name: l10n.t('Member health'),
+      found: describeMemberHealth,
+      said: ({ status, problem, details = [] }) =>
+        status !== 'unknown' && problem?.code === 'notAsked'
+          ? l10n.t('no other member is connected to it')
+          : details.join(', '),
+      why: l10n.t('A member is healthy if it answers a linearizable read, which requires a quorum.'),
+      advice: (check, cluster) => {
+        const advice = { text: adviseOnUnhealthyMembers(check, cluster), commands: inspectMembers(cluster) };
+        // An endpoint of the connection that leads to no member is no member to replace.
+        if (hasOnlyUnmatchedEndpoints(failing(check))) {
+          return { ...advice, remedies: ['diagnose'] };
+        }
+        return advice;
+      },
+      usualRemedies: ['diagnose', 'replaceMember'],
+      alerts: {
+        warning: { threat: l10n.t('member unhealthy') },
+        critical: { threat: l10n.t('member unhealthy'), outage: l10n.t('not reachable') },
+      },
     },
-    said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
-    why: l10n.t(
-      'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
-    ),
-    advice: ({ measured, members: [member] = [] }, { etcdctl }) =>
-      measured?.moved !== undefined
-        ? {
-            text: l10n.t(
-              'If its peers use a separate network, nothing has to be done. If its address has changed, no member can join, and k3s and RKE2 refuse to start. Start those once with `--cluster-reset`. Otherwise, update the peer URL:',
-            ),
-            commands: [etcdctl(['member', 'update', member?.memberId ?? '', `--peer-urls=${measured.moved}`])],
-          }
-        : {
-            text: l10n.t(
-              'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
-            ),
-          },
-  },
-  noVoter: {
-    name: l10n.t('Voting members'),
-    found: () => l10n.t('No voting member answers'),
-    why: l10n.t(
-      'Only a learner was reached. It has a copy of the data, but serves no writes and cannot become the leader.',
-    ),
-    advice: () => ({
-      text: l10n.t(
-        'Check the endpoints of the voting members, and start those that are down. If all are lost, keep the data directory of the learner: a snapshot can be rebuilt from it.',
+    livez: {
+      name: l10n.t('Liveness'),
+      found: ({ ok, asked }) =>
+        ok === asked
+          ? l10n.t('All reachable members pass the liveness check')
+          : l10n.t('{ok} of {asked} members pass the liveness check', numberTexts({ ok, asked })),
+      why: l10n.t(
+        '`/livez` fails if a member cannot read its own data. A supervisor such as the kubelet then restarts it.',
       ),
-      remedies: ['diagnose'],
-    }),
-  },
-  forceNewCluster: {
-    name: l10n.t('Recovery flag'),
-    found: ({ names }) => l10n.t('{0} was started with --force-new-cluster', firstNames(names, 3, nameText)),
-    why: l10n.t('At each start with this flag, a member removes all other members from its cluster.'),
-    advice: () => ({
-      text: l10n.t(
-        'Remove the flag from its manifest or its unit before it starts again. This finding ends with that restart.',
-      ),
-    }),
-  },
-  quorum: {
-    name: l10n.t('Quorum'),
-    found: quorumText,
-    why: l10n.t(
-      'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
-    ),
-    advice: ({ status, measured }, cluster) => ({
-      ...(isQuorumLost(measured) && {
-        remedies: cluster.hasInvalidCertificate
-          ? ['diagnose', 'saveSnapshot']
-          : ['diagnose', 'saveSnapshot', 'planRestore'],
-      }),
-      text: status === 'critical' ? adviseOnLostQuorum(measured, cluster) : adviseOnMissingMembers(measured, cluster),
-      commands: inspectMembers(cluster),
-    }),
-  },
-  memberCount: {
-    name: l10n.t('Number of members'),
-    found: ({ voters }) => {
-      if (voters === 1) {
-        return l10n.t('Single voting member');
-      }
-      return voters % 2 === 0
-        ? l10n.t('An even number of voting members: {voters}', { voters: numberText(voters) })
-        : l10n.t('{voters} voting members', { voters: numberText(voters) });
-    },
-    why: l10n.t(
-      'One member tolerates no failures; three tolerate one, five tolerate two. Four members tolerate no more failures than three. With more than seven members, every write waits for more of them.',
-    ),
-    advice: ({ measured }) => ({
-      text:
-        measured?.voters === 1
-          ? l10n.t('Take snapshots regularly and test restoring them. If an outage matters, run three members.')
-          : l10n.t(
-              'Use three or five voting members. Add a new member as a learner, and promote it when it has caught up.',
-            ),
-    }),
-  },
-  unstartedMembers: {
-    name: l10n.t('Unstarted members'),
-    found: ({ unstarted, learners }) => {
-      if (unstarted === 0) {
-        return l10n.t('No member is waiting for its first start');
-      }
-      if (unstarted > 1) {
-        return l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) });
-      }
-      return learners === 1
-        ? l10n.t('A learner was added but has never started')
-        : l10n.t('1 member was added but has never started');
-    },
-    why: l10n.t(
-      'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
-    ),
-    advice: (check, { etcdctl, hasQuorum }) => ({
-      text: [
-        l10n.t('Start it with `--initial-cluster-state=existing` and the peer URL it was added with.'),
-        l10n.t(
-          'If it is already running, it could not join. If its log says "cluster ID mismatch", stop it and move its data directory away first: with data, etcd ignores that flag. Otherwise, check the firewall of its peer port.',
+      advice: () => ({
+        text: l10n.t(
+          'Search the log of the member for the failed checks listed here. If its disk is full or slow, fix that first.',
         ),
-        hasQuorum ? l10n.t('If it is not needed, remove it:') : l10n.t('Without a quorum, it cannot be removed.'),
-      ].join(' '),
-      commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
-    }),
-  },
-  proposalTimeout: {
-    name: l10n.t('Writes'),
-    found: ({ name }) => l10n.t('Writes are probably blocked: a request to {0} has timed out', nameText(name)),
-    why: l10n.t(
-      'The member serves reads, but did not return the list of alarms, which requires consensus like every write.',
-    ),
-    advice: () => ({
-      text: l10n.t(
-        'Check again. If this remains, diagnose the logs and the data directory of the member: its disk may be stalled, or its write-ahead log may have lost entries.',
+      }),
+      usualRemedies: [],
+      alerts: {},
+    },
+    readyz: {
+      name: l10n.t('Readiness'),
+      found: ({ ok, asked }) =>
+        ok === asked
+          ? l10n.t('All reachable members pass the readiness check')
+          : l10n.t('{ok} of {asked} members pass the readiness check', numberTexts({ ok, asked })),
+      why: l10n.t(
+        '`/readyz` fails if a member should not receive traffic: it has no contact with a quorum, it is a learner, or its data is corrupted.',
       ),
-    }),
-  },
-  unusedEndpoints: {
-    name: l10n.t('Endpoints of this connection'),
-    found: ({ endpoints, hosts }) => {
-      if (hosts) {
-        return l10n.t('No member answers through ssh to {hosts}', { hosts: nameText(hosts.join(', ')) });
-      }
-      return endpoints.length === 1
-        ? l10n.t('This connection has an endpoint that no member uses: {endpoint}', { endpoint: endpoints[0] ?? '' })
-        : l10n.t('This connection has {count} endpoints that no member uses', { count: numberText(endpoints.length) });
+      advice: (_check, { etcdctl }) => ({
+        text: l10n.t(
+          'The failed checks are listed here: `linearizable_read` means no contact with a quorum, `data_corruption` corrupted data, `non_learner` a learner.',
+        ),
+        commands: [etcdctl(['endpoint', 'status', '--cluster', '-w', 'table'])],
+      }),
+      usualRemedies: [],
+      alerts: {},
     },
-    said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
-    why: l10n.t(
-      'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed. If it gave no answer in time, check your network first.',
-    ),
-    advice: ({ measured }) => ({ text: adviseOnUnusedEndpoints(measured), remedies: ['editConnection'] }),
-  },
-  learners: {
-    name: l10n.t('Learners'),
-    found: ({ learners, voters }) => {
-      if (learners === 0) {
-        return l10n.t('No learners');
-      }
-      return learners === 1
-        ? l10n.t('1 learner in addition to {voters} voting members', { voters: numberText(voters) })
-        : l10n.t('{learners} learners in addition to {voters} voting members', numberTexts({ learners, voters }));
+    advertisedAddresses: {
+      name: l10n.t('Advertised client URLs'),
+      found: ({ tried, failed }) =>
+        failed === 0
+          ? l10n.t('All advertised client URLs lead to their members')
+          : l10n.t(
+              '{failed} of {tried} advertised client URLs do not lead to their member from this machine',
+              numberTexts({ failed, tried }),
+            ),
+      why: l10n.t('Clients that discover the members, such as `etcdctl --cluster`, connect to these URLs.'),
+      advice: (check, { etcdctl }) => ({
+        text: failing(check).some(({ problem }) => wrongEverywhere.has(problem?.facts.reason))
+          ? l10n.t(
+              'An address such as `0.0.0.0` or `localhost` leads no client on a different machine or in a different container to the member. Set `--advertise-client-urls` to an address at which clients reach it, and restart it.',
+            )
+          : l10n.t(
+              'If these addresses are meant for a network that this machine is not in, nothing has to be done. Otherwise correct `--advertise-client-urls` of the member and restart it.',
+            ),
+        commands: [etcdctl(['member', 'list', '-w', 'table'])],
+      }),
+      usualRemedies: [],
+      alerts: {},
     },
-    why: l10n.t(
-      'A learner receives all data but has no vote. Until it is promoted, it adds load but no fault tolerance.',
-    ),
-    advice: (check, { etcdctl, hasQuorum }) => ({
-      text: l10n.t('Promote it when it has caught up. Until then, etcd refuses the promotion.'),
-      commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'promote', memberId])) : [],
-    }),
-  },
-});
+    peerUrls: {
+      name: l10n.t('Peer URLs'),
+      found: ({ unreached, moved }) => {
+        if (moved !== undefined) {
+          return l10n.t('The peer URL of the only member is on a different address than its client URL');
+        }
+        return unreached === 1
+          ? l10n.t('1 member works, but the others cannot connect to its peer URL')
+          : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
+              unreached: numberText(unreached),
+            });
+      },
+      said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
+      why: l10n.t(
+        'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
+      ),
+      advice: ({ measured, members: [member] = [] }, { etcdctl }) =>
+        measured?.moved !== undefined
+          ? {
+              text: l10n.t(
+                'If its peers use a separate network, nothing has to be done. If its address has changed, no member can join, and k3s and RKE2 refuse to start. Start those once with `--cluster-reset`. Otherwise, update the peer URL:',
+              ),
+              commands: [etcdctl(['member', 'update', member?.memberId ?? '', `--peer-urls=${measured.moved}`])],
+            }
+          : {
+              text: l10n.t(
+                'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
+              ),
+            },
+      usualRemedies: ['editPeerUrls'],
+      alerts: {},
+    },
+    noVoter: {
+      name: l10n.t('Voting members'),
+      found: () => l10n.t('No voting member answers'),
+      why: l10n.t(
+        'Only a learner was reached. It has a copy of the data, but serves no writes and cannot become the leader.',
+      ),
+      advice: () => ({
+        text: l10n.t(
+          'Check the endpoints of the voting members, and start those that are down. If all are lost, keep the data directory of the learner: a snapshot can be rebuilt from it.',
+        ),
+      }),
+      usualRemedies: ['diagnose'],
+      alerts: {},
+    },
+    forceNewCluster: {
+      name: l10n.t('Recovery flag'),
+      found: ({ names }) => l10n.t('{0} was started with --force-new-cluster', firstNames(names, 3, nameText)),
+      why: l10n.t('At each start with this flag, a member removes all other members from its cluster.'),
+      advice: () => ({
+        text: l10n.t(
+          'Remove the flag from its manifest or its unit before it starts again. This finding ends with that restart.',
+        ),
+      }),
+      usualRemedies: [],
+      alerts: {},
+    },
+    quorum: {
+      name: l10n.t('Quorum'),
+      found: quorumText,
+      why: l10n.t(
+        'Without a quorum, etcd blocks all writes and linearizable reads. In Kubernetes, running pods keep running, but nothing is scheduled, changed or repaired.',
+      ),
+      advice: ({ status, measured }, cluster) => ({
+        ...(isQuorumLost(measured) && {
+          remedies: cluster.hasInvalidCertificate
+            ? ['diagnose', 'saveSnapshot']
+            : ['diagnose', 'saveSnapshot', 'planRestore'],
+        }),
+        text: status === 'critical' ? adviseOnLostQuorum(measured, cluster) : adviseOnMissingMembers(measured, cluster),
+        commands: inspectMembers(cluster),
+      }),
+      usualRemedies: [],
+      alerts: {
+        warning: { threat: l10n.t('member not reachable') },
+        critical: { threat: l10n.t('member not reachable'), outage: l10n.t('quorum lost') },
+      },
+    },
+    memberCount: {
+      name: l10n.t('Number of members'),
+      found: ({ voters }) => {
+        if (voters === 1) {
+          return l10n.t('Single voting member');
+        }
+        return voters % 2 === 0
+          ? l10n.t('An even number of voting members: {voters}', { voters: numberText(voters) })
+          : l10n.t('{voters} voting members', { voters: numberText(voters) });
+      },
+      why: l10n.t(
+        'One member tolerates no failures; three tolerate one, five tolerate two. Four members tolerate no more failures than three. With more than seven members, every write waits for more of them.',
+      ),
+      advice: ({ measured }) => ({
+        text:
+          measured?.voters === 1
+            ? l10n.t('Take snapshots regularly and test restoring them. If an outage matters, run three members.')
+            : l10n.t(
+                'Use three or five voting members. Add a new member as a learner, and promote it when it has caught up.',
+              ),
+      }),
+      usualRemedies: [],
+      alerts: {},
+    },
+    unstartedMembers: {
+      name: l10n.t('Unstarted members'),
+      found: ({ unstarted, learners }) => {
+        if (unstarted === 0) {
+          return l10n.t('No member is waiting for its first start');
+        }
+        if (unstarted > 1) {
+          return l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) });
+        }
+        return learners === 1
+          ? l10n.t('A learner was added but has never started')
+          : l10n.t('1 member was added but has never started');
+      },
+      why: l10n.t(
+        'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
+      ),
+      advice: (check, { etcdctl, hasQuorum }) => ({
+        text: [
+          l10n.t('Start it with `--initial-cluster-state=existing` and the peer URL it was added with.'),
+          l10n.t(
+            'If it is already running, it could not join. If its log says "cluster ID mismatch", stop it and move its data directory away first: with data, etcd ignores that flag. Otherwise, check the firewall of its peer port.',
+          ),
+          hasQuorum ? l10n.t('If it is not needed, remove it:') : l10n.t('Without a quorum, it cannot be removed.'),
+        ].join(' '),
+        commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
+      }),
+      usualRemedies: ['removeMember'],
+      alerts: {},
+    },
+    proposalTimeout: {
+      name: l10n.t('Writes'),
+      found: ({ name }) => l10n.t('Writes are probably blocked: a request to {0} has timed out', nameText(name)),
+      why: l10n.t(
+        'The member serves reads, but did not return the list of alarms, which requires consensus like every write.',
+      ),
+      advice: () => ({
+        text: l10n.t(
+          'Check again. If this remains, diagnose the logs and the data directory of the member: its disk may be stalled, or its write-ahead log may have lost entries.',
+        ),
+      }),
+      usualRemedies: [],
+      alerts: {},
+    },
+    unusedEndpoints: {
+      name: l10n.t('Endpoints of this connection'),
+      found: ({ endpoints, hosts }) => {
+        if (hosts) {
+          return l10n.t('No member answers through ssh to {hosts}', { hosts: nameText(hosts.join(', ')) });
+        }
+        return endpoints.length === 1
+          ? l10n.t('This connection has an endpoint that no member uses: {endpoint}', { endpoint: endpoints[0] ?? '' })
+          : l10n.t('This connection has {count} endpoints that no member uses', {
+              count: numberText(endpoints.length),
+            });
+      },
+      said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
+      why: l10n.t(
+        'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed. If it gave no answer in time, check your network first.',
+      ),
+      advice: ({ measured }) => ({ text: adviseOnUnusedEndpoints(measured) }),
+      usualRemedies: ['editConnection'],
+      alerts: {},
+    },
+    learners: {
+      name: l10n.t('Learners'),
+      found: ({ learners, voters }) => {
+        if (learners === 0) {
+          return l10n.t('No learners');
+        }
+        return learners === 1
+          ? l10n.t('1 learner in addition to {voters} voting members', { voters: numberText(voters) })
+          : l10n.t('{learners} learners in addition to {voters} voting members', numberTexts({ learners, voters }));
+      },
+      why: l10n.t(
+        'A learner receives all data but has no vote. Until it is promoted, it adds load but no fault tolerance.',
+      ),
+      advice: (check, { etcdctl, hasQuorum }) => ({
+        text: l10n.t('Promote it when it has caught up. Until then, etcd refuses the promotion.'),
+        commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'promote', memberId])) : [],
+      }),
+      usualRemedies: ['promoteMember'],
+      alerts: {},
+    },
+  } satisfies Partial<CheckTexts>;
+}
 
 function adviseOnUnhealthyMembers(check: CheckOf<'endpointHealth'>, cluster: Cluster): string {
   if (check.measured?.members === 1 && isNobodyReached(check)) {
@@ -339,7 +367,11 @@ function isQuorumLost(measured: CheckMeasures['quorum'] | undefined): boolean {
 
 /** Returns true if no endpoint led to a member, so that even the member list is unknown. */
 function isNobodyReached({ members = [] }: CheckOf<'endpointHealth'>): boolean {
-  return members.length > 0 && members.every(({ memberId }) => memberId === '');
+  return hasOnlyUnmatchedEndpoints(members);
+}
+
+function hasOnlyUnmatchedEndpoints(findings: readonly MemberFinding[]): boolean {
+  return findings.length > 0 && findings.every(({ memberId }) => memberId === '');
 }
 
 function unknownHealth(unknown: readonly MemberFinding[], members: number): string {

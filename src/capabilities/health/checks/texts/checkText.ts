@@ -21,7 +21,7 @@ export interface Advice {
   readonly text: string;
   /** Shell commands, in which all text from the cluster is quoted. */
   readonly commands?: readonly string[];
-  /** The buttons that fit the state, in the order of their use. The default is the usual one of the check. */
+  /** The buttons that fit the state, in the order of their use. They replace the `usualRemedies` of the check. */
   readonly remedies?: readonly AdviceAction[];
 }
 
@@ -63,6 +63,15 @@ export interface CheckItem {
   readonly text?: string;
 }
 
+/** What the status bar shows for a finding, in a few words. */
+export interface Alert {
+  /** The problem because of which etcd does not accept writes, or must not be trusted. */
+  readonly outage?: string;
+  /** What can become an outage of a cluster that still works. */
+  readonly threat?: string;
+}
+
+/** All words of a check, and its buttons. */
 export interface CheckText<Id extends CheckId> {
   /** What is checked, in two or three words. */
   readonly name: string;
@@ -77,10 +86,11 @@ export interface CheckText<Id extends CheckId> {
   /** Why the check matters, as Markdown without text from the cluster. */
   readonly why: string;
   readonly advice: (check: CheckOf<Id>, cluster: Cluster) => Advice;
+  /** The buttons that usually remove the cause, in the order of their use. */
+  readonly usualRemedies: readonly AdviceAction[];
+  /** Empty if the findings can wait, so that the status bar only counts them. */
+  readonly alerts: { readonly warning?: Alert; readonly critical?: Alert };
 }
 
-/** The texts of some checks. */
-export type CheckTexts<Ids extends CheckId = CheckId> = { readonly [Id in Ids]: CheckText<Id> };
-
-/** Returns the texts of one group of checks. */
-export type TextsOf<Ids extends CheckId> = () => CheckTexts<Ids>;
+/** The texts of all checks. */
+export type CheckTexts = { readonly [Id in CheckId]: CheckText<Id> };

@@ -1,11 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { nameText, numberText } from '../../../../report/messageText';
-import type { Cluster, TextsOf } from './checkText';
+import type { CheckTexts, Cluster } from './checkText';
 
-/** Texts about differences between the members, and about their versions. */
-export const consistencyTexts: TextsOf<
-  'alarmCorrupt' | 'alarmOther' | 'hashKv' | 'versionsEqual' | 'versionSupported' | 'versionKnownBad'
-> = () => {
+/** Returns the texts about differences between the members, and about their versions. */
+export function consistencyTexts() {
   const repair = ({ hasNoMajority }: Cluster) =>
     hasNoMajority
       ? l10n.t(
@@ -41,6 +39,8 @@ export const consistencyTexts: TextsOf<
         // Without `alarm disarm`: if a user pastes all commands at once, clients could write before anything is repaired.
         commands: [...snapshotOfEach(cluster), cluster.etcdctl(['alarm', 'list'])],
       }),
+      usualRemedies: [],
+      alerts: { critical: { outage: l10n.t('CORRUPT alarm') } },
     },
     alarmOther: {
       name: l10n.t('Other alarms'),
@@ -57,6 +57,8 @@ export const consistencyTexts: TextsOf<
         text: l10n.t('Run an etcdctl of the same version as the cluster:'),
         commands: [etcdctl(['alarm', 'list'])],
       }),
+      usualRemedies: [],
+      alerts: { warning: { outage: l10n.t('alarm') } },
     },
     hashKv: {
       name: l10n.t('Data consistency'),
@@ -96,6 +98,8 @@ export const consistencyTexts: TextsOf<
         commands: snapshotOfEach(cluster),
         ...(cluster.hasNoMajority && { remedies: ['saveSnapshot', 'planRestore'] }),
       }),
+      usualRemedies: [],
+      alerts: {},
     },
     versionsEqual: {
       name: l10n.t('Member versions'),
@@ -107,6 +111,8 @@ export const consistencyTexts: TextsOf<
         'Different versions are supported only during an upgrade. Until it is complete, the cluster is limited to the features of the oldest version.',
       ),
       advice: () => ({ text: l10n.t('Complete the upgrade, one member at a time, while all members are healthy.') }),
+      usualRemedies: [],
+      alerts: {},
     },
     versionSupported: {
       name: l10n.t('Supported version'),
@@ -120,6 +126,8 @@ export const consistencyTexts: TextsOf<
           'Upgrade one minor release at a time, and take a snapshot before each upgrade. If etcd is part of a Kubernetes distribution, upgrade the distribution.',
         ),
       }),
+      usualRemedies: [],
+      alerts: {},
     },
     versionKnownBad: {
       name: l10n.t('Known issues'),
@@ -152,9 +160,11 @@ export const consistencyTexts: TextsOf<
           ...(measured ? [`${l10n.t('Source:')} ${listAge(measured.checkedOn, measured.age)}.`] : []),
         ].join(' '),
       }),
+      usualRemedies: [],
+      alerts: {},
     },
-  };
-};
+  } satisfies Partial<CheckTexts>;
+}
 
 /**
  * Returns one snapshot command per member, with files named by member id. Until it is known which member has the correct data,

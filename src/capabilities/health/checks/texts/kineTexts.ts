@@ -1,33 +1,39 @@
 import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../../core/health/checks/checkTools';
 import { bytesText, millisecondsText } from '../../../../report/messageText';
-import type { Advice, TextsOf } from './checkText';
+import type { Advice, CheckTexts } from './checkText';
 
-/** Texts about kine and its SQL database. */
-export const kineTexts: TextsOf<'kineReads' | 'kineSize'> = () => ({
-  kineReads: {
-    name: l10n.t('Read latency of kine'),
-    found: ({ worst }) => l10n.t('kine answers a read in {0}', millisecondsText(worst)),
-    why: l10n.t('This is how long clients such as the API server wait.'),
-    advice: (_check, { statusOf }) =>
-      isProblem(statusOf('compaction'))
-        ? kineCompactionAdvice()
-        : {
-            text: l10n.t(
-              'Search the log of kine or k3s for "Slow SQL", and check the disk and the load of its database.',
-            ),
-          },
-  },
-  kineSize: {
-    name: l10n.t('Database of kine'),
-    found: ({ worst }) => l10n.t('The database of kine has {0}', bytesText(worst)),
-    why: l10n.t('kine has no quota, but its queries get slower with each row.'),
-    advice: (_check, { statusOf }) =>
-      isProblem(statusOf('compaction'))
-        ? kineCompactionAdvice()
-        : { text: l10n.t('**Analyze Space**, or `etcdscope space`, shows what uses it.') },
-  },
-});
+/** Returns the texts about kine and its SQL database. */
+export function kineTexts() {
+  return {
+    kineReads: {
+      name: l10n.t('Read latency of kine'),
+      found: ({ worst }) => l10n.t('kine answers a read in {0}', millisecondsText(worst)),
+      why: l10n.t('This is how long clients such as the API server wait.'),
+      advice: (_check, { statusOf }) =>
+        isProblem(statusOf('compaction'))
+          ? kineCompactionAdvice()
+          : {
+              text: l10n.t(
+                'Search the log of kine or k3s for "Slow SQL", and check the disk and the load of its database.',
+              ),
+            },
+      usualRemedies: [],
+      alerts: {},
+    },
+    kineSize: {
+      name: l10n.t('Database of kine'),
+      found: ({ worst }) => l10n.t('The database of kine has {0}', bytesText(worst)),
+      why: l10n.t('kine has no quota, but its queries get slower with each row.'),
+      advice: (_check, { statusOf }) =>
+        isProblem(statusOf('compaction'))
+          ? kineCompactionAdvice()
+          : { text: l10n.t('**Analyze Space**, or `etcdscope space`, shows what uses it.') },
+      usualRemedies: [],
+      alerts: {},
+    },
+  } satisfies Partial<CheckTexts>;
+}
 
 /** Source: k3s-io/kine, pkg/logstructured/sqllog/sql.go. */
 export function kineCompactionAdvice(): Advice {

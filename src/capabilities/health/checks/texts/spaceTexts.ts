@@ -6,15 +6,13 @@ import { pathText } from '../../../../core/kubernetes/problem';
 import { patient } from '../../../../report/etcdctlCommand';
 import { atLimitAdvice } from '../../../../report/foundObjects';
 import { bytesText, durationText, numberText, shortened } from '../../../../report/messageText';
-import type { CheckItem, Cluster, TextsOf } from './checkText';
+import type { CheckItem, CheckTexts, Cluster } from './checkText';
 import { kineCompactionAdvice } from './kineTexts';
 import { quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
 
-/** Texts about the size of the database, and about what keeps it small. */
-export const spaceTexts: TextsOf<
-  'quotaUse' | 'databaseSize' | 'reclaimableSpace' | 'compaction' | 'alarmNoSpace' | 'largeObjects'
-> = () => {
+/** Returns the texts about the size of the database, and about what keeps it small. */
+export function spaceTexts() {
   const oneByOne = l10n.t(
     'Defragmentation blocks the member. Defragment one member at a time, the leader last, and wait until it is healthy again.',
   );
@@ -57,6 +55,8 @@ export const spaceTexts: TextsOf<
               } ${oneByOne}`,
               commands: [...compact(cluster), ...defragmentOneByOne(failing(check), cluster)],
             },
+      usualRemedies: ['freeSpace'],
+      alerts: { critical: { threat: l10n.t('little space left') } },
     },
     databaseSize: {
       name: l10n.t('Database size'),
@@ -68,6 +68,8 @@ export const spaceTexts: TextsOf<
         text: `${l10n.t('Check what uses the space, and whether defragmentation can free some of it.')} ${oneByOne}`,
         commands: defragmentOneByOne(failing(check), cluster),
       }),
+      usualRemedies: ['freeSpace'],
+      alerts: {},
     },
     reclaimableSpace: {
       name: l10n.t('Reclaimable space'),
@@ -77,6 +79,8 @@ export const spaceTexts: TextsOf<
           : l10n.t('Up to {share} of a database file is free space', { share: shareText(worst) }),
       why: l10n.t('etcd reuses free space, but the file does not shrink, and the quota applies to the whole file.'),
       advice: (check, cluster) => ({ text: oneByOne, commands: defragmentOneByOne(failing(check), cluster) }),
+      usualRemedies: ['freeSpace'],
+      alerts: {},
     },
     compaction: {
       name: l10n.t('Compaction'),
@@ -112,6 +116,8 @@ export const spaceTexts: TextsOf<
                   ),
               commands: compact(cluster),
             },
+      usualRemedies: ['freeSpace'],
+      alerts: {},
     },
     alarmNoSpace: {
       name: l10n.t('NOSPACE alarm'),
@@ -157,6 +163,8 @@ export const spaceTexts: TextsOf<
                 cluster.etcdctl(['alarm', 'list']),
               ],
             },
+      usualRemedies: ['freeSpace'],
+      alerts: { critical: { outage: l10n.t('NOSPACE alarm') } },
     },
     largeObjects: {
       name: l10n.t('Large values'),
@@ -185,9 +193,11 @@ export const spaceTexts: TextsOf<
           ({ key, largestField }) => (largestField && clearStatusCommand(bytesFromText(key), largestField.path)) ?? [],
         ),
       }),
+      usualRemedies: [],
+      alerts: {},
     },
-  };
-};
+  } satisfies Partial<CheckTexts>;
+}
 
 /** Returns what uses the most space, largest first. */
 function spaceItems(largest: readonly SpaceUse[] = []): readonly CheckItem[] {
