@@ -12,7 +12,7 @@ export {
 export { healthPage } from './checks/healthReportView';
 export { healthSummary } from './checks/healthSummary';
 export { verdictReason, verdictWord } from './checks/healthVerdict';
-export { type CheckView, checkViews, securityChecks, threatsToService, type Wording } from './checks/healthView';
+export { type CheckView, checkViews, type Wording } from './checks/healthView';
 export { isThresholdName, parseThresholds, type ThresholdProblem } from './checks/thresholdSetting';
 export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';

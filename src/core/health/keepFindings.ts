@@ -1,4 +1,5 @@
 import { hex, isProblem } from './checks/checkTools';
+import { findCheck } from './checkTraits';
 import type { HealthFacts } from './healthFacts';
 import type { HealthCheck, HealthReport } from './healthReport';
 
@@ -25,9 +26,8 @@ export function keepFindings(
   return [...byId.values()];
 }
 
-/** Each check finds out anew who answers and who leads. An earlier answer to that would contradict it. */
-function isLasting({ id, theme, status }: HealthCheck): boolean {
-  return isProblem(status) && theme !== 'availability' && id !== 'leaderAgreement';
+function isLasting({ id, status }: HealthCheck): boolean {
+  return isProblem(status) && findCheck(id).isLasting;
 }
 
 function isUndecided(finding: HealthCheck, result: HealthCheck | undefined, facts: HealthFacts): boolean {

@@ -1,21 +1,24 @@
-import { alarmNoSpace } from './checks/alarms';
-import { type Check, isProblem } from './checks/checkTools';
-import { kineSize } from './checks/kine';
-import { compaction, databaseSize, quotaUse, quotaUseOf, reclaimableSpace } from './checks/space';
+import { type AnyCheck, checkList } from './checks/checkList';
+import { isProblem } from './checks/checkTools';
+import { quotaUse, quotaUseOf } from './checks/space';
+import { labelResult } from './checkTraits';
 import type { ClusterFacts, HealthFacts } from './healthFacts';
 import type { HealthCheck } from './healthReport';
 import { defaultThresholds } from './thresholds';
 
 /** Returns the worst finding of the health check about space; undefined if it has none. No other view may then call the space fine. */
-export function spaceConcern(facts: HealthFacts, more: readonly Check[] = []): HealthCheck | undefined {
-  const found = [alarmNoSpace, quotaUse, compaction, databaseSize, kineSize, reclaimableSpace, ...more]
-    .flatMap(check => check(facts, defaultThresholds) ?? [])
+export function spaceConcern(facts: HealthFacts, more: readonly AnyCheck[] = []): HealthCheck | undefined {
+  const checks = checkList
+    .map(({ check }) => check)
+    .filter(check => check.theme === 'space' && check.judgesDatabaseSize);
+  const found = [...checks, ...more]
+    .flatMap(check => labelResult(check, check.evaluate(facts, defaultThresholds)) ?? [])
     .filter(({ status }) => isProblem(status));
-  return (found.find(({ status }) => status === 'critical') ?? found[0]) as HealthCheck | undefined;
+  return found.find(({ status }) => status === 'critical') ?? found[0];
 }
 
 /** As {@link spaceConcern}, for a view that has only asked the members. */
 export function quotaConcern(facts: ClusterFacts): HealthCheck | undefined {
-  const check = quotaUseOf(facts, defaultThresholds.quotaUse);
+  const check = labelResult(quotaUse, quotaUseOf(facts, defaultThresholds.quotaUse));
   return isProblem(check?.status) ? check : undefined;
 }

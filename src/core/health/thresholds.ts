@@ -1,4 +1,4 @@
-import type { Limit } from './healthReport';
+import type { Limit } from './checks/checkResult';
 
 const mebibyte = 1024 ** 2;
 const gibibyte = 1024 ** 3;

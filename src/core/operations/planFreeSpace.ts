@@ -131,7 +131,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     ...(liveBytes !== undefined && { liveBytes }),
     hasHistory: (facts.compaction.value?.currentRevision ?? 0n) > (facts.compaction.value?.compactRevision ?? 0n),
     ...(facts.compaction.value?.compactRevision === 0n && !facts.kubernetes && { lacksCompaction: true as const }),
-    ...(hashKv(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
+    ...(hashKv.evaluate(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
     ...(compactRevision > 0n && keptHistory !== undefined && { keptHistory }),
     largest,
     ...(concern && { concern }),

@@ -1,4 +1,5 @@
-import { type HealthOutcome, securityChecks, threatsToService } from '../../capabilities/health';
+import type { HealthOutcome } from '../../capabilities/health';
+import { alwaysThreatensService, isAboutExposure } from '../../core/health/checkTraits';
 import type { CheckId, CheckStatus } from '../../core/health/healthReport';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;
@@ -33,11 +34,11 @@ export class KnownProblems {
     const isNew = ([id, status]: readonly [CheckId, CheckStatus]) => {
       const former = before?.statuses.get(id) ?? 'ok';
       if (!before?.hasReport) {
-        // Findings about security have usually been there for long, and wait for whoever opens the report.
-        return status === 'critical' && former !== 'critical' && !securityChecks.has(id);
+        // Findings about exposure have usually been there for long, and wait for whoever opens the report.
+        return status === 'critical' && former !== 'critical' && !isAboutExposure(id);
       }
       // A warning does not matter if the verdict was already as bad, unless the cluster may be about to fail.
-      const matters = ranks[status] > worst || status === 'critical' || threatsToService.has(id);
+      const matters = ranks[status] > worst || status === 'critical' || alwaysThreatensService(id);
       return ranks[status] > ranks[former] && matters;
     };
     this.unannounced.set(connectionId, new Set([...found].filter(isNew).map(([id]) => id)));

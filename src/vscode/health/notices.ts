@@ -3,12 +3,12 @@ import {
   checkViews,
   type HealthOutcome,
   isThresholdName,
-  securityChecks,
   type ThresholdProblem,
   verdictReason,
   verdictWord,
   type Wording,
 } from '../../capabilities/health';
+import { isAboutExposure } from '../../core/health/checkTraits';
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
 import { commands } from '../../manifest/commands';
@@ -75,7 +75,7 @@ export function notifyProblems(outcome: HealthOutcome, problems: ReadonlySet<Che
 async function notify(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wording: Wording): Promise<void> {
   const { id: connectionId, name } = outcome.configuration;
   const views = outcome.kind === 'examined' ? checkViews(outcome, wording).filter(({ id }) => problems.has(id)) : [];
-  const grave = views.filter(({ id }) => !securityChecks.has(id));
+  const grave = views.filter(({ id }) => !isAboutExposure(id));
   const isCritical = outcome.kind === 'unreached' || grave.some(({ status }) => status === 'critical');
   const reason = outcome.kind === 'examined' ? verdictReason(views) : problemText(outcome.error, wording).sentence;
   const verdict = isCritical ? 'critical' : 'warning';

@@ -1,7 +1,7 @@
 import type { HealthResult } from '../../../src/capabilities/health/checks/healthOutcome';
 import type { MemberStatus } from '../../../src/core/etcd';
 import { worstStatus } from '../../../src/core/health/checks/checkTools';
-import { areaOfCheck } from '../../../src/core/health/evaluateHealth';
+import { areaOfCheck } from '../../../src/core/health/checkTraits';
 import { type HealthFacts, known, type MemberFacts, notAsked } from '../../../src/core/health/healthFacts';
 import type {
   CheckId,

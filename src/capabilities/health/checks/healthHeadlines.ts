@@ -2,12 +2,13 @@
 
 import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../core/health/checks/checkTools';
-import { areaOfCheck, countStatuses } from '../../../core/health/evaluateHealth';
+import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
+import { countStatuses } from '../../../core/health/evaluateHealth';
 import type { HealthArea } from '../../../core/health/healthReport';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import type { HealthResult } from './healthOutcome';
 import { countsText, verdictReasons } from './healthVerdict';
-import { type CheckView, threatsToService } from './healthView';
+import type { CheckView } from './healthView';
 
 /**
  * Returns the headline of each area that was evaluated, the more urgent one first.
@@ -48,7 +49,7 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
     area === 'security' ? l10n.t('Security and versions: {0}', sentence) : sentence;
   if (isProblem(status)) {
     const isServing = views.every(
-      view => view.status === 'ok' || !threatsToService.has(view.id) || view.id === 'hashKv',
+      view => view.status === 'ok' || !alwaysThreatensService(view.id) || view.id === 'hashKv',
     );
     const canWait = area === 'operation' && status === 'warning' && isServing;
     return {

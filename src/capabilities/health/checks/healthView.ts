@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorCode } from '../../../core/base/errors';
 import { usesPowerShell } from '../../../core/base/localShell';
+import type { Allowance } from '../../../core/health/checks/checkResult';
 import { spaceUses } from '../../../core/health/checks/checkTools';
+import { compareUrgency, isThreatToService } from '../../../core/health/checkTraits';
 import { type HealthFacts, notAsked } from '../../../core/health/healthFacts';
 import type {
-  Allowance,
   CheckId,
   CheckOf,
   CheckStatus,
@@ -223,91 +224,6 @@ const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
   'tls.notYetValid',
 ]);
 
-/** The checks by urgency: from data loss and outages to findings that can wait until the next working day. */
-const byWeight = [
-  'alarmCorrupt',
-  'hashKv',
-  'noVoter',
-  'quorum',
-  'alarmNoSpace',
-  'leaderAgreement',
-  'endpointHealth',
-  'certificateExpiry',
-  'peerCertificates',
-  'clientCertificate',
-  'undecodableObjects',
-  'undecryptableObjects',
-  'forceNewCluster',
-  'kineReads',
-  'quotaUse',
-  'readyz',
-  'livez',
-  'proposalTimeout',
-  'raftTerm',
-  'raftIndexLag',
-  'appliedLag',
-  'walFsync',
-  'leaderChanges',
-  'restoredRevision',
-  'peerUrls',
-  'apiServices',
-  'webhooks',
-  'missingNamespaces',
-  'sharedAddresses',
-  'stuckDeletions',
-  'backups',
-  'gateway',
-  'openFiles',
-  'unusedLeases',
-  'authentication',
-  'plainHttp',
-  'versionKnownBad',
-  'secretsEncryption',
-  'unstartedMembers',
-  'memberNodes',
-  'peerRoundTrip',
-  'requestLatency',
-  'backendCommit',
-  'readLatency',
-  'proposalsPending',
-  'proposalsFailed',
-  'compaction',
-  'databaseSize',
-  'kineSize',
-  'reclaimableSpace',
-  'memberCount',
-  'learners',
-  'alarmOther',
-  'versionsEqual',
-  'versionSupported',
-  'clockSkew',
-  'unusedEndpoints',
-  'advertisedAddresses',
-  'eventsShare',
-  'largestResource',
-  'largeObjects',
-] as const satisfies readonly CheckId[];
-
-/** The position of each check. Does not compile if a check is missing from the list. */
-const places: Readonly<Record<CheckId, number>> = Object.fromEntries(
-  byWeight.map((id, place) => [id, place]),
-) as Record<(typeof byWeight)[number], number>;
-
-/** Checks for problems that can block writes or return wrong data now. */
-export const threatsToService: ReadonlySet<CheckId> = new Set([
-  'alarmCorrupt',
-  'hashKv',
-  'noVoter',
-  'quorum',
-  'alarmNoSpace',
-  'leaderAgreement',
-  'endpointHealth',
-  'proposalTimeout',
-]);
-
-/** Checks for problems that do not affect whether etcd works or keeps its data. */
-export const securityChecks: ReadonlySet<CheckId> = new Set(['secretsEncryption', 'authentication', 'plainHttp']);
-
 /**
  * Returns the checks in display order: threats to the service first, then by severity, then by urgency. A member that is down is
  * only a warning, but more urgent than plaintext Secrets, which stay critical until they are encrypted.
@@ -317,24 +233,6 @@ function inOrder(checks: readonly HealthCheck[]): readonly HealthCheck[] {
     (a, b) =>
       Number(isThreatToService(b)) - Number(isThreatToService(a)) ||
       levelRanks[levelOfStatus(a.status)] - levelRanks[levelOfStatus(b.status)] ||
-      places[a.id] - places[b.id],
+      compareUrgency(a.id, b.id),
   );
-}
-
-function isThreatToService(check: HealthCheck): boolean {
-  const { id, status } = check;
-  return (threatsToService.has(id) || stopsOrSlowsClients(check)) && (status === 'critical' || status === 'warning');
-}
-
-/** Returns true for findings that affect all clients now, while those of the same check usually can wait. */
-function stopsOrSlowsClients(check: HealthCheck): boolean {
-  switch (check.id) {
-    case 'certificateExpiry':
-      return (check.measured?.worst ?? 0) < 0;
-    case 'readLatency':
-    case 'walFsync':
-      return check.measured?.isLeaderSlow === true;
-    default:
-      return false;
-  }
 }

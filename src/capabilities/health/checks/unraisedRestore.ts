@@ -1,8 +1,10 @@
 import type { EtcdReader } from '../../../core/etcd';
 import { restoredRevision } from '../../../core/health/checks/kubernetes';
 import { collectFacts } from '../../../core/health/collectFacts';
+import { defaultThresholds } from '../../../core/health/thresholds';
 
 /** Returns true if the health check would find a restore that has not raised the revision. It skips the slow checks. */
 export async function hasUnraisedRestore(store: EtcdReader, signal: AbortSignal | undefined): Promise<boolean> {
-  return restoredRevision(await collectFacts(store, { signal, isLight: true, skipsHandshakes: true })) !== undefined;
+  const facts = await collectFacts(store, { signal, isLight: true, skipsHandshakes: true });
+  return restoredRevision.evaluate(facts, defaultThresholds) !== undefined;
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../core/health/checks/checkTools';
-import { areaOfCheck } from '../../../core/health/evaluateHealth';
+import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId, HealthArea } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
@@ -24,7 +24,7 @@ import {
 } from '../checks/healthOutcome';
 import { type HealthButton, healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
-import { checkViews, threatsToService, type Wording } from '../checks/healthView';
+import { checkViews, type Wording } from '../checks/healthView';
 import { type JudgedTile, membersTile, spaceTile } from './liveTiles';
 import { finderField, taskSection } from './overviewTasks';
 import type { ResultsOfCluster } from './savedResults';
@@ -332,7 +332,7 @@ function problemsOf(findings: readonly CheckFinding[], tiles: readonly JudgedTil
   });
   // The health check lists threats to the service first, regardless of their severity. This counts them.
   const threats = Math.max(
-    ids.findLastIndex(id => threatsToService.has(id)) + 1,
+    ids.findLastIndex(id => alwaysThreatensService(id)) + 1,
     found.findIndex(({ level }) => level === 'bad'),
   );
   const bySeverity = (problems: readonly Problem[]) =>

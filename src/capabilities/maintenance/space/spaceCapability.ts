@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import type { Check } from '../../../core/health/checks/checkTools';
 import { largeObjects } from '../../../core/health/checks/space';
 import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
@@ -87,14 +86,17 @@ function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {
 }
 
 /** Returns the check of large values for those that the analysis has found at the limit. A light health check reads too few values. */
-function valuesAtLimit(root: Area): Check {
+function valuesAtLimit(root: Area): typeof largeObjects {
   const keysIn = (area: Area): readonly Area[] => (area.isPrefix ? area.parts.flatMap(keysIn) : [area]);
   const largest = keysIn(root)
     .filter(({ bytes }) => bytes >= nearRequestLimit)
     .map(({ key, bytes }) => ({ key, resource: '', size: bytes - key.length }))
     .sort((a, b) => b.size - a.size);
   const valueSizes = { value: { count: root.keys, examined: root.keys, largest } };
-  return (facts, thresholds) => largeObjects({ ...facts, valueSizes }, thresholds);
+  return {
+    ...largeObjects,
+    evaluate: (facts, thresholds) => largeObjects.evaluate({ ...facts, valueSizes }, thresholds),
+  };
 }
 
 /** Returns the lines of the CSV file: every area, each after the one that contains it. */

@@ -1,6 +1,5 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
-import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts } from '../healthFacts';
-import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
+import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts, QuorumFacts } from '../healthFacts';
 import {
   unusedEndpoints as endpointsWithoutMember,
   findUnusedHosts,
@@ -8,8 +7,8 @@ import {
   wasNotAsked,
 } from '../members/quorum';
 import { movedPeerUrl, unreachedPeers } from '../members/unreachedPeers';
+import type { CheckStatus, Evaluation, MemberFinding } from './checkResult';
 import {
-  type Check,
   failedMemberStatus,
   findingOf,
   firstProblem,
@@ -21,6 +20,17 @@ import {
   reported,
   worstStatus,
 } from './checkTools';
+import { defineCheck } from './defineCheck';
+
+/** Members that answer a linearizable read, or that deny permission for it. Unlike `etcdctl endpoint health`, ignores alarms. */
+interface EndpointHealthMeasures {
+  readonly healthy: number;
+  readonly members: number;
+  /** The name of the only member, if nobody answers now. */
+  readonly onlyMember?: string;
+  /** Set behind a gRPC proxy, which does not show how many members there are. */
+  readonly isThroughProxy?: true;
+}
 
 /**
  * A member is healthy if a linearizable read succeeds or is not permitted, as for `etcdctl endpoint health`
@@ -28,31 +38,40 @@ import {
  * alarms are separate checks: their causes and remedies are unrelated to a member that does not answer. Learners serve no
  * linearizable reads by design, so a serializable read counts for them.
  */
-export const endpointHealth: Check<'endpointHealth'> = facts => {
-  const { members } = facts;
-  const failed = failedMemberStatus(members);
-  const unused = endpointsWithoutMember(facts);
-  const findings = [
-    ...members.filter(({ isStarted }) => isStarted).map(member => findingOf(member, healthOf(member, members, failed))),
-    ...facts.unmatchedEndpoints
-      .filter(endpoint => !unused.includes(endpoint))
-      .map(endpoint => unmatched(endpoint, failed)),
-  ];
-  const [only, ...others] = facts.lastMemberList ?? [];
-  const statuses = findings.map(({ status }) => status);
-  return {
-    id: 'endpointHealth',
-    theme: 'availability',
-    status: findings.length === 0 ? 'critical' : gravestStatus(statuses),
-    measured: {
-      healthy: statuses.filter(status => status === 'ok').length,
-      members: findings.length,
-      ...(only && others.length === 0 && { onlyMember: only.name }),
-      ...(!facts.quorum && hasSharedEndpoint(facts) && { isThroughProxy: true }),
-    },
-    members: findings,
-  };
-};
+export const endpointHealth = defineCheck({
+  id: 'endpointHealth',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: true,
+  threatensService: true,
+  isLasting: false,
+  evaluate: (facts): Evaluation<EndpointHealthMeasures> => {
+    const { members } = facts;
+    const failed = failedMemberStatus(members);
+    const unused = endpointsWithoutMember(facts);
+    const findings = [
+      ...members
+        .filter(({ isStarted }) => isStarted)
+        .map(member => findingOf(member, healthOf(member, members, failed))),
+      ...facts.unmatchedEndpoints
+        .filter(endpoint => !unused.includes(endpoint))
+        .map(endpoint => unmatched(endpoint, failed)),
+    ];
+    const [only, ...others] = facts.lastMemberList ?? [];
+    const statuses = findings.map(({ status }) => status);
+    return {
+      status: findings.length === 0 ? 'critical' : gravestStatus(statuses),
+      measured: {
+        healthy: statuses.filter(status => status === 'ok').length,
+        members: findings.length,
+        ...(only && others.length === 0 && { onlyMember: only.name }),
+        ...(!facts.quorum && hasSharedEndpoint(facts) && { isThroughProxy: true }),
+      },
+      members: findings,
+    };
+  },
+});
 
 /** The finding for a configured endpoint that leads to no member of this cluster. */
 function unmatched({ url, answeredBy }: EndpointFacts, failed: CheckStatus): MemberFinding {
@@ -95,25 +114,49 @@ function absence(member: MemberFacts, all: readonly MemberFacts[], failed: Check
   return peersTell || member.status.problem?.code === 'connection.refused' ? failed : 'unknown';
 }
 
-export const livez: Check<'livez'> = ({ members }) => probe('livez', members);
-/** Omits members that are not ready only for reasons that separate checks cover. */
-export const readyz: Check<'readyz'> = ({ members, alarmList }) => {
-  const alarms = alarmList.value ?? members.flatMap(member => member.alarms);
-  const isCorrupt = alarms.some(({ type }) => type === 'CORRUPT');
-  return probe(
-    'readyz',
-    members.filter(({ isLearner, readyz: answer }) => {
-      const failed = answer?.value?.parts.filter(({ isOk }) => !isOk) ?? [];
-      const isExplained = ({ name }: { readonly name: string }) =>
-        (name === 'non_learner' && isLearner) || (name === 'data_corruption' && isCorrupt);
-      return failed.length === 0 || !failed.every(isExplained);
-    }),
-  );
-};
+interface ProbeMeasures {
+  readonly ok: number;
+  readonly asked: number;
+}
 
-function probe<Id extends 'livez' | 'readyz'>(id: Id, members: readonly MemberFacts[]): CheckOf<Id> | undefined {
+export const livez = defineCheck({
+  id: 'livez',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ members }): Evaluation<ProbeMeasures> => probe('livez', members),
+});
+
+/** Omits members that are not ready only for reasons that separate checks cover. */
+export const readyz = defineCheck({
+  id: 'readyz',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ members, alarmList }): Evaluation<ProbeMeasures> => {
+    const alarms = alarmList.value ?? members.flatMap(member => member.alarms);
+    const isCorrupt = alarms.some(({ type }) => type === 'CORRUPT');
+    return probe(
+      'readyz',
+      members.filter(({ isLearner, readyz: answer }) => {
+        const failed = answer?.value?.parts.filter(({ isOk }) => !isOk) ?? [];
+        const isExplained = ({ name }: { readonly name: string }) =>
+          (name === 'non_learner' && isLearner) || (name === 'data_corruption' && isCorrupt);
+        return failed.length === 0 || !failed.every(isExplained);
+      }),
+    );
+  },
+});
+
+function probe(path: 'livez' | 'readyz', members: readonly MemberFacts[]): Evaluation<ProbeMeasures> {
   const findings = members.flatMap(member => {
-    const fact: Fact<ProbeFacts> | undefined = member[id];
+    const fact: Fact<ProbeFacts> | undefined = member[path];
     return fact ? [findingOf(member, probeAnswer(fact))] : [];
   });
   if (findings.length === 0) {
@@ -121,14 +164,12 @@ function probe<Id extends 'livez' | 'readyz'>(id: Id, members: readonly MemberFa
   }
   const asked = findings.filter(({ status }) => status !== 'unknown');
   return {
-    id,
-    theme: 'availability',
     status: worstStatus(findings.map(({ status }) => status)),
     ...(asked.length > 0
       ? { measured: { ok: asked.filter(({ status }) => status === 'ok').length, asked: asked.length } }
       : firstProblem(findings)),
     members: findings,
-  } as CheckOf<Id>;
+  };
 }
 
 function probeAnswer({ value, problem }: Fact<ProbeFacts>): MemberAnswer {
@@ -139,172 +180,272 @@ function probeAnswer({ value, problem }: Fact<ProbeFacts>): MemberAnswer {
   return { status: value.isOk ? 'ok' : 'critical', ...(failed.length > 0 && { details: failed }) };
 }
 
-/** Checks whether the advertised addresses of each reached member lead to it. Clients that discover members depend on that. */
-export const advertisedAddresses: Check<'advertisedAddresses'> = ({ members }) => {
-  let tried = 0;
-  let failed = 0;
-  const findings = members.flatMap(member => {
-    const answers = member.endpoints.filter(({ isAdvertised, answeredBy }) => isAdvertised && answeredBy);
-    // Members behind a load balancer advertise that, or addresses of a different network.
-    if (member.endpoint === undefined || member.isEndpointShared || answers.length === 0) {
-      return [];
-    }
-    const wrong = answers.filter(({ answeredBy }) => answeredBy?.value !== member.id);
-    tried += answers.length;
-    failed += wrong.length;
-    const problem = wrong.find(({ answeredBy }) => answeredBy?.problem)?.answeredBy?.problem;
-    return [
-      findingOf(member, {
-        status: wrong.length > 0 ? 'warning' : 'ok',
-        ...(wrong.length > 0 && { details: wrong.map(({ url }) => url) }),
-        ...(problem && { problem }),
-      }),
-    ];
-  });
-  if (findings.length === 0) {
-    return undefined;
-  }
-  return {
-    id: 'advertisedAddresses',
-    theme: 'availability',
-    status: worstStatus(findings.map(({ status }) => status)),
-    measured: { tried, failed },
-    members: findings,
-  };
-};
+/** The advertised addresses that were tried, and how many of them do not lead to their member. */
+interface AdvertisedAddressesMeasures {
+  readonly tried: number;
+  readonly failed: number;
+}
 
-export const peerUrls: Check<'peerUrls'> = ({ members }) => {
-  const moved = members.length === 1 ? movedPeerUrl(members[0]) : undefined;
-  const unreached = moved === undefined ? unreachedPeers(members) : members;
-  return unreached.length === 0
-    ? undefined
-    : {
-        id: 'peerUrls',
-        theme: 'availability',
-        status: 'warning',
-        measured: { unreached: unreached.length, ...(moved !== undefined && { moved }) },
-        members: unreached.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
-      };
+/** Checks whether the advertised addresses of each reached member lead to it. Clients that discover members depend on that. */
+export const advertisedAddresses = defineCheck({
+  id: 'advertisedAddresses',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ members }): Evaluation<AdvertisedAddressesMeasures> => {
+    let tried = 0;
+    let failed = 0;
+    const findings = members.flatMap(member => {
+      const answers = member.endpoints.filter(({ isAdvertised, answeredBy }) => isAdvertised && answeredBy);
+      // Members behind a load balancer advertise that, or addresses of a different network.
+      if (member.endpoint === undefined || member.isEndpointShared || answers.length === 0) {
+        return [];
+      }
+      const wrong = answers.filter(({ answeredBy }) => answeredBy?.value !== member.id);
+      tried += answers.length;
+      failed += wrong.length;
+      const problem = wrong.find(({ answeredBy }) => answeredBy?.problem)?.answeredBy?.problem;
+      return [
+        findingOf(member, {
+          status: wrong.length > 0 ? 'warning' : 'ok',
+          ...(wrong.length > 0 && { details: wrong.map(({ url }) => url) }),
+          ...(problem && { problem }),
+        }),
+      ];
+    });
+    if (findings.length === 0) {
+      return undefined;
+    }
+    return {
+      status: worstStatus(findings.map(({ status }) => status)),
+      measured: { tried, failed },
+      members: findings,
+    };
+  },
+});
+
+/** Members that work, but to whose peer URLs the others cannot connect. */
+interface PeerUrlsMeasures {
+  readonly unreached: number;
+  /** For the only member, which has no peer that would notice: its peer URL on the host of its client URL. */
+  readonly moved?: string;
+}
+
+export const peerUrls = defineCheck({
+  id: 'peerUrls',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ members }): Evaluation<PeerUrlsMeasures> => {
+    const moved = members.length === 1 ? movedPeerUrl(members[0]) : undefined;
+    const unreached = moved === undefined ? unreachedPeers(members) : members;
+    return unreached.length === 0
+      ? undefined
+      : {
+          status: 'warning',
+          measured: { unreached: unreached.length, ...(moved !== undefined && { moved }) },
+          members: unreached.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
+        };
+  },
+});
+
+type QuorumMeasures = Omit<QuorumFacts, 'learners'> & {
+  /** Voting members that were added and never started; absent if there are none. */
+  readonly unstarted?: number;
 };
 
 /** Checks whether enough voting members are available, and how many more can fail. */
-export const quorum: Check<'quorum'> = facts => {
-  if (!facts.quorum) {
-    return { id: 'quorum', theme: 'availability', status: 'unknown', ...whyNoList(facts) };
-  }
-  const { voters, quorum: needed, reachable, notAsked, needsHosts, tolerance, isProven } = facts.quorum;
-  const unstarted = facts.members.filter(({ isStarted, isLearner }) => !isStarted && !isLearner).length;
-  return {
-    id: 'quorum',
-    theme: 'availability',
-    status: quorumStatus(facts.quorum),
-    measured: {
-      voters,
-      quorum: needed,
-      reachable,
-      notAsked,
-      ...(needsHosts && { needsHosts }),
-      ...(unstarted > 0 && { unstarted }),
-      tolerance,
-      isProven,
-    },
-  };
-};
+export const quorum = defineCheck({
+  id: 'quorum',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: true,
+  threatensService: true,
+  isLasting: false,
+  evaluate: (facts): Evaluation<QuorumMeasures> => {
+    if (!facts.quorum) {
+      return { status: 'unknown', ...whyNoList(facts) };
+    }
+    const { voters, quorum: needed, reachable, notAsked, needsHosts, tolerance, isProven } = facts.quorum;
+    const unstarted = facts.members.filter(({ isStarted, isLearner }) => !isStarted && !isLearner).length;
+    return {
+      status: quorumStatus(facts.quorum),
+      measured: {
+        voters,
+        quorum: needed,
+        reachable,
+        notAsked,
+        ...(needsHosts && { needsHosts }),
+        ...(unstarted > 0 && { unstarted }),
+        tolerance,
+        isProven,
+      },
+    };
+  },
+});
 
 /** A learner keeps reporting its last leader, and returns no member list. Only its connections show whether a voter is left. */
-export const noVoter: Check<'noVoter'> = ({ members }) => {
-  const reached = members.filter(({ endpoint }) => endpoint !== undefined);
-  if (reached.length === 0 || reached.some(({ isLearner }) => !isLearner)) {
-    return undefined;
-  }
-  const hasPeer = reached.some(({ metrics }) =>
-    metrics.value?.activePeers?.some(peer => reached.every(({ id }) => id !== peer)),
-  );
-  return {
-    id: 'noVoter',
-    theme: 'availability',
-    status: hasPeer ? 'warning' : 'critical',
-    measured: { learners: reached.length },
-  };
-};
+export const noVoter = defineCheck({
+  id: 'noVoter',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: true,
+  isLasting: false,
+  evaluate: ({ members }): Evaluation<{ readonly learners: number }> => {
+    const reached = members.filter(({ endpoint }) => endpoint !== undefined);
+    if (reached.length === 0 || reached.some(({ isLearner }) => !isLearner)) {
+      return undefined;
+    }
+    const hasPeer = reached.some(({ metrics }) =>
+      metrics.value?.activePeers?.some(peer => reached.every(({ id }) => id !== peer)),
+    );
+    return { status: hasPeer ? 'warning' : 'critical', measured: { learners: reached.length } };
+  },
+});
 
-export const forceNewCluster: Check<'forceNewCluster'> = ({ members }) => {
-  const names = members.filter(({ forcesNewCluster }) => forcesNewCluster).map(({ name }) => name);
-  const status = members.length > 1 ? 'critical' : 'warning';
-  return names.length > 0 ? { id: 'forceNewCluster', theme: 'availability', status, measured: { names } } : undefined;
-};
+interface ForceNewClusterMeasures {
+  readonly names: readonly string[];
+}
 
-export const memberCount: Check<'memberCount'> = (facts, thresholds) => {
-  const threshold = thresholds.memberCount;
-  if (!facts.quorum) {
-    return { id: 'memberCount', theme: 'availability', status: 'unknown', threshold, ...whyNoList(facts) };
-  }
-  const { voters } = facts.quorum;
-  return {
-    id: 'memberCount',
-    theme: 'availability',
-    status: memberCountStatus(facts.quorum, threshold),
-    measured: { voters },
-    threshold,
-  };
-};
+export const forceNewCluster = defineCheck({
+  id: 'forceNewCluster',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ members }): Evaluation<ForceNewClusterMeasures> => {
+    const names = members.filter(({ forcesNewCluster }) => forcesNewCluster).map(({ name }) => name);
+    const status = members.length > 1 ? 'critical' : 'warning';
+    return names.length > 0 ? { status, measured: { names } } : undefined;
+  },
+});
+
+export const memberCount = defineCheck({
+  id: 'memberCount',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: (facts, thresholds): Evaluation<{ readonly voters: number }> => {
+    const threshold = thresholds.memberCount;
+    if (!facts.quorum) {
+      return { status: 'unknown', threshold, ...whyNoList(facts) };
+    }
+    const { voters } = facts.quorum;
+    return { status: memberCountStatus(facts.quorum, threshold), measured: { voters }, threshold };
+  },
+});
+
+/** Endpoints of the connection that belong to no member, although all started members were found. */
+interface UnusedEndpointsMeasures {
+  readonly endpoints: readonly string[];
+  /** Set if a member has not joined yet. Its client URL is unknown, so it can be one of these. */
+  readonly hasUnstarted?: true;
+  /** The ssh hosts that lead to no member, if there are any. The same addresses can be right on other hosts. */
+  readonly hosts?: readonly string[];
+}
 
 /** An endpoint that remained after its member was replaced makes no member unhealthy. */
-export const unusedEndpoints: Check<'unusedEndpoints'> = facts => {
-  const unused = endpointsWithoutMember(facts);
-  const hasUnstarted = facts.members.some(({ isStarted }) => !isStarted);
-  const hosts = findUnusedHosts(facts);
-  return unused.length === 0
-    ? undefined
-    : {
-        id: 'unusedEndpoints',
-        theme: 'availability',
-        status: 'warning',
-        measured: {
-          endpoints: unused.map(({ url }) => url),
-          ...(hasUnstarted && { hasUnstarted }),
-          ...(hosts.length > 0 && { hosts }),
-        },
-        members: unused.map(endpoint => unmatched(endpoint, 'warning')),
-      };
-};
+export const unusedEndpoints = defineCheck({
+  id: 'unusedEndpoints',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: (facts): Evaluation<UnusedEndpointsMeasures> => {
+    const unused = endpointsWithoutMember(facts);
+    const hasUnstarted = facts.members.some(({ isStarted }) => !isStarted);
+    const hosts = findUnusedHosts(facts);
+    return unused.length === 0
+      ? undefined
+      : {
+          status: 'warning',
+          measured: {
+            endpoints: unused.map(({ url }) => url),
+            ...(hasUnstarted && { hasUnstarted }),
+            ...(hosts.length > 0 && { hosts }),
+          },
+          members: unused.map(endpoint => unmatched(endpoint, 'warning')),
+        };
+  },
+});
+
+interface UnstartedMembersMeasures {
+  readonly unstarted: number;
+  /** How many of them have no vote. */
+  readonly learners: number;
+}
 
 /**
  * A voting member that was added but never started counts towards the quorum, but cannot vote. A learner takes the place of the
  * only one that etcd permits by default.
  */
-export const unstartedMembers: Check<'unstartedMembers'> = facts => {
-  if (!facts.quorum) {
-    return { id: 'unstartedMembers', theme: 'availability', status: 'unknown', ...whyNoList(facts) };
-  }
-  const unstarted = facts.members.filter(({ isStarted }) => !isStarted);
-  return {
-    id: 'unstartedMembers',
-    theme: 'availability',
-    status: unstarted.length > 0 ? 'warning' : 'ok',
-    measured: { unstarted: unstarted.length, learners: unstarted.filter(({ isLearner }) => isLearner).length },
-    members: unstarted.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
-  };
-};
+export const unstartedMembers = defineCheck({
+  id: 'unstartedMembers',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: (facts): Evaluation<UnstartedMembersMeasures> => {
+    if (!facts.quorum) {
+      return { status: 'unknown', ...whyNoList(facts) };
+    }
+    const unstarted = facts.members.filter(({ isStarted }) => !isStarted);
+    return {
+      status: unstarted.length > 0 ? 'warning' : 'ok',
+      measured: { unstarted: unstarted.length, learners: unstarted.filter(({ isLearner }) => isLearner).length },
+      members: unstarted.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
+    };
+  },
+});
+
+interface LearnersMeasures {
+  readonly learners: number;
+  readonly voters: number;
+}
 
 /** A learner is meant to be promoted. One that remains a learner was probably forgotten, unless it has never started. */
-export const learners: Check<'learners'> = facts => {
-  if (!facts.quorum) {
-    return { id: 'learners', theme: 'availability', status: 'unknown', ...whyNoList(facts) };
-  }
-  const all = facts.members.filter(({ isLearner }) => isLearner);
-  const found = all.filter(({ isStarted }) => isStarted);
-  if (found.length === 0 && all.length > 0) {
-    return undefined;
-  }
-  return {
-    id: 'learners',
-    theme: 'availability',
-    status: found.length > 0 ? 'warning' : 'ok',
-    measured: { learners: found.length, voters: facts.quorum.voters },
-    members: found.map(member => findingOf(member, { status: 'warning' })),
-  };
-};
+export const learners = defineCheck({
+  id: 'learners',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: (facts): Evaluation<LearnersMeasures> => {
+    if (!facts.quorum) {
+      return { status: 'unknown', ...whyNoList(facts) };
+    }
+    const all = facts.members.filter(({ isLearner }) => isLearner);
+    const found = all.filter(({ isStarted }) => isStarted);
+    if (found.length === 0 && all.length > 0) {
+      return undefined;
+    }
+    return {
+      status: found.length > 0 ? 'warning' : 'ok',
+      measured: { learners: found.length, voters: facts.quorum.voters },
+      members: found.map(member => findingOf(member, { status: 'warning' })),
+    };
+  },
+});
 
 function whyNoList({ memberList }: HealthFacts) {
   return memberList.problem ? { problem: reported(memberList.problem) } : {};

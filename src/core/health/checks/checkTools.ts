@@ -5,26 +5,9 @@
 
 import type { MemberStatus } from '../../etcd';
 import type { Fact, HealthFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
-import type {
-  Allowance,
-  CheckMeasures,
-  CheckOf,
-  CheckStatus,
-  CheckTheme,
-  Limit,
-  MemberFinding,
-  ReportedProblem,
-  SpaceUse,
-} from '../healthReport';
 import { smallestQuota, spaceOf } from '../members/memberSpace';
 import { hasProvenQuorum } from '../members/quorum';
-import type { HealthThresholds } from '../thresholds';
-
-/** Returns undefined if the check does not apply, such as a Kubernetes check for a store without Kubernetes. */
-export type Check<Id extends keyof CheckMeasures = keyof CheckMeasures> = (
-  facts: HealthFacts,
-  thresholds: HealthThresholds,
-) => CheckOf<Id> | undefined;
+import type { Allowance, CheckStatus, Evaluation, Limit, MemberFinding, ReportedProblem } from './checkResult';
 
 const gravity: Readonly<Record<CheckStatus, number>> = { ok: 0, unknown: 1, warning: 2, critical: 3 };
 
@@ -115,21 +98,20 @@ export interface MemberNumber {
   readonly details?: readonly string[];
 }
 
-type WorstId = {
-  [Id in keyof CheckMeasures]: CheckMeasures[Id] extends { readonly worst: number } ? Id : never;
-}[keyof CheckMeasures];
+/** The worst value of all members, in the unit of the threshold. */
+export interface WorstMeasure {
+  readonly worst: number;
+}
 
 /**
  * Creates a check that measures one number per member and reports the worst of them.
  * @param numberOf Returns undefined to omit the member.
  */
-export function worstOfMembers<Id extends WorstId>(
-  id: Id,
-  theme: CheckTheme,
+export function worstOfMembers(
   threshold: Limit,
   members: readonly MemberFacts[],
   numberOf: (member: MemberFacts) => Fact<MemberNumber> | undefined,
-): CheckOf<Id> | undefined {
+): Evaluation<WorstMeasure> {
   const findings: MemberFinding[] = [];
   const values: number[] = [];
   for (const member of members) {
@@ -146,13 +128,21 @@ export function worstOfMembers<Id extends WorstId>(
   }
   const worst = threshold.bad === 'above' ? Math.max(...values) : Math.min(...values);
   return {
-    id,
-    theme,
     status: worstStatus(findings.map(({ status }) => status)),
-    ...(values.length > 0 ? { measured: { worst } as CheckMeasures[Id] } : firstProblem(findings)),
+    ...(values.length > 0 ? { measured: { worst } } : firstProblem(findings)),
     threshold,
     members: findings,
   };
+}
+
+/** Keys that use much space: those of a Kubernetes resource, or below a top-level prefix. */
+export interface SpaceUse {
+  /** `configmaps` or `/app/`; empty for keys without a prefix. Untrusted. */
+  readonly name: string;
+  readonly count: number;
+  readonly estimatedBytes: number;
+  /** See {@link ResourceFacts}. */
+  readonly isAtLeast?: true;
 }
 
 /** Returns the Kubernetes resources and the other top-level prefixes, largest first. */
@@ -167,13 +157,27 @@ export function spaceUses({ kubernetes, otherPrefixes }: HealthFacts): readonly 
     .sort((a, b) => b.estimatedBytes - a.estimatedBytes);
 }
 
+/** A member whose quota is smaller than that of another one, with which every database would have space. In bytes. */
+interface SmallQuota {
+  readonly name: string;
+  readonly quota: number;
+  readonly largest: number;
+}
+
+/** Why there is too little space. Both are absent if the check is `ok`. */
+export interface SpaceCauses {
+  /** What uses the most space, largest first. */
+  readonly largest?: readonly SpaceUse[];
+  readonly smallQuota?: SmallQuota;
+}
+
 const maxSpaceUses = 3;
 
 /** Adds to a check that found too little space what uses the most of it, and the member whose quota is too small. */
-export function withLargest<Id extends 'quotaUse' | 'alarmNoSpace'>(
-  check: CheckOf<Id> | undefined,
+export function withLargest<Measures>(
+  check: Evaluation<Measures & SpaceCauses>,
   facts: HealthFacts,
-): CheckOf<Id> | undefined {
+): Evaluation<Measures & SpaceCauses> {
   const largest = spaceUses(facts).slice(0, maxSpaceUses);
   const found = smallestQuota(
     facts.members

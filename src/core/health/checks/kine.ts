@@ -1,23 +1,32 @@
 /** Checks of kine that replace those of the members. */
 
-import { type Check, grade } from './checkTools';
+import type { Evaluation } from './checkResult';
+import { grade, type WorstMeasure } from './checkTools';
+import { defineCheck } from './defineCheck';
 
-export const kineReads: Check<'kineReads'> = ({ kine }, { readLatency: threshold }) =>
-  kine && {
-    id: 'kineReads',
-    theme: 'availability',
-    status: grade(kine.readMilliseconds, threshold),
-    measured: { worst: kine.readMilliseconds },
-    threshold,
-  };
+export const kineReads = defineCheck({
+  id: 'kineReads',
+  theme: 'availability',
+  area: 'operation',
+  appliesTo: ['kine'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: false,
+  evaluate: ({ kine }, { readLatency: threshold }): Evaluation<WorstMeasure> =>
+    kine && { status: grade(kine.readMilliseconds, threshold), measured: { worst: kine.readMilliseconds }, threshold },
+});
 
-export const kineSize: Check<'kineSize'> = ({ kine }, { databaseSize: threshold }) =>
-  kine?.databaseSize
-    ? {
-        id: 'kineSize',
-        theme: 'space',
-        status: grade(kine.databaseSize, threshold),
-        measured: { worst: kine.databaseSize },
-        threshold,
-      }
-    : undefined;
+export const kineSize = defineCheck({
+  id: 'kineSize',
+  theme: 'space',
+  judgesDatabaseSize: true,
+  area: 'operation',
+  appliesTo: ['kine'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: ({ kine }, { databaseSize: threshold }): Evaluation<WorstMeasure> =>
+    kine?.databaseSize
+      ? { status: grade(kine.databaseSize, threshold), measured: { worst: kine.databaseSize }, threshold }
+      : undefined,
+});

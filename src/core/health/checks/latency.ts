@@ -1,9 +1,18 @@
 import { type ClusterFacts, type Fact, known, type MemberFacts, notAsked } from '../healthFacts';
-import type { CheckOf } from '../healthReport';
 import { isLeaderSlow } from '../members/slowLeader';
 import { countOf, difference, quantile } from '../metrics/histogram';
 import type { Histogram, MemberMetrics } from '../metrics/memberMetrics';
-import { type Check, findingOf, hex, type MemberNumber, mapFact, missingMetric, worstOfMembers } from './checkTools';
+import type { CheckResult, Evaluation } from './checkResult';
+import {
+  findingOf,
+  hex,
+  type MemberNumber,
+  mapFact,
+  missingMetric,
+  type WorstMeasure,
+  worstOfMembers,
+} from './checkTools';
+import { type CheckRule, defineCheck } from './defineCheck';
 
 const hour = 60 * 60 * 1000;
 
@@ -62,39 +71,64 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
   return known({ value: seconds * 1000, basis: isEnough ? 'recent' : 'sinceStart' });
 }
 
+interface ReadLatencyMeasures {
+  readonly worst: number;
+  /** Set if the leader is the likely cause. */
+  readonly isLeaderSlow?: true;
+}
+
 /**
  * The latency of a linearizable read, without the link. Learners do not serve such reads. If the leader delays the reads of all
  * others, the finding is about the leader. Not in a light check: it has one reading, taken while this machine is busy opening a tab.
  */
-export const readLatency: Check<'readLatency'> = ({ members, leader, isLight }, thresholds) => {
-  const limit = thresholds.readLatency;
-  const check = worstOfMembers('readLatency', 'latency', limit, members, ({ linearizableRead, isLearner }) =>
-    isLearner ? undefined : mapFact(linearizableRead, value => known({ value })),
-  );
-  const latencies = (isLeader: boolean) =>
-    members
-      .filter(({ id, isLearner }) => !isLearner && (id === leader) === isLeader)
-      .flatMap(({ linearizableRead: { value } }) => (value === undefined ? [] : [[value]]));
-  const cause = members.find(({ id }) => id === leader);
-  if (isLight || !check?.measured || !cause || !isLeaderSlow(latencies(true).flat(), latencies(false), limit)) {
-    return check;
-  }
-  // Without its own latency, which is low.
-  return {
-    ...check,
-    measured: { ...check.measured, isLeaderSlow: true },
-    members: [findingOf(cause, { status: check.status })],
-  };
-};
+export const readLatency = defineCheck({
+  id: 'readLatency',
+  theme: 'latency',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: (measured: ReadLatencyMeasures) => measured.isLeaderSlow === true,
+  isLasting: true,
+  evaluate: ({ members, leader, isLight }, thresholds): Evaluation<ReadLatencyMeasures> => {
+    const limit = thresholds.readLatency;
+    const check = worstOfMembers(limit, members, ({ linearizableRead, isLearner }) =>
+      isLearner ? undefined : mapFact(linearizableRead, value => known({ value })),
+    );
+    const latencies = (isLeader: boolean) =>
+      members
+        .filter(({ id, isLearner }) => !isLearner && (id === leader) === isLeader)
+        .flatMap(({ linearizableRead: { value } }) => (value === undefined ? [] : [[value]]));
+    const cause = members.find(({ id }) => id === leader);
+    if (isLight || !check?.measured || !cause || !isLeaderSlow(latencies(true).flat(), latencies(false), limit)) {
+      return check;
+    }
+    // Without its own latency, which is low.
+    return {
+      ...check,
+      measured: { ...check.measured, isLeaderSlow: true },
+      members: [findingOf(cause, { status: check.status })],
+    };
+  },
+});
 
-export const peerRoundTrip: Check<'peerRoundTrip'> = ({ members }, thresholds) => {
-  if (members.length < 2) {
-    return undefined;
-  }
-  return worstOfMembers('peerRoundTrip', 'latency', thresholds.peerRoundTrip, members, member =>
-    mapFact(readingsOf(member), ({ first, last }) => slowestPeer(first, last)),
-  );
-};
+/** The p99 round-trip time between members. */
+export const peerRoundTrip = defineCheck({
+  id: 'peerRoundTrip',
+  theme: 'latency',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: ({ members }, thresholds): Evaluation<WorstMeasure> => {
+    if (members.length < 2) {
+      return undefined;
+    }
+    return worstOfMembers(thresholds.peerRoundTrip, members, member =>
+      mapFact(readingsOf(member), ({ first, last }) => slowestPeer(first, last)),
+    );
+  },
+});
 
 function slowestPeer(first: MemberMetrics, last: MemberMetrics): Fact<MemberNumber> {
   const metric = 'etcd_network_peer_round_trip_time_seconds';
@@ -106,19 +140,43 @@ function slowestPeer(first: MemberMetrics, last: MemberMetrics): Fact<MemberNumb
   return worst ? known(worst) : (facts[0] ?? missingMetric(metric));
 }
 
-/** Covers all unary calls. Only an etcd with `--metrics=extensive` reports them. */
-export const requestLatency = p99Check('requestLatency', 'requests', 'grpc_server_handling_seconds');
+/** The p99 latency of all unary calls. Only an etcd with `--metrics=extensive` reports them. */
+export const requestLatency = defineCheck({
+  id: 'requestLatency',
+  theme: 'latency',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: p99Check('requestLatency', 'requests', 'grpc_server_handling_seconds'),
+});
 
-export const walFsync: Check<'walFsync'> = (facts, thresholds) => {
-  const check = p99Check('walFsync', 'walFsync', 'etcd_disk_wal_fsync_duration_seconds')(facts, thresholds);
-  return check?.measured && check.status !== 'ok' && isMuchSlowerLeader(check, facts)
-    ? { ...check, measured: { ...check.measured, isLeaderSlow: true } }
-    : check;
-};
+interface WalFsyncMeasures {
+  readonly worst: number;
+  /** Set if the worst value is the leader's, and a different voting member is much faster. */
+  readonly isLeaderSlow?: true;
+}
+
+export const walFsync = defineCheck({
+  id: 'walFsync',
+  theme: 'disk',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: (measured: WalFsyncMeasures) => measured.isLeaderSlow === true,
+  isLasting: true,
+  evaluate: (facts, thresholds): Evaluation<WalFsyncMeasures> => {
+    const check = p99Check('walFsync', 'walFsync', 'etcd_disk_wal_fsync_duration_seconds')(facts, thresholds);
+    return check?.measured && check.status !== 'ok' && isMuchSlowerLeader(check, facts)
+      ? { ...check, measured: { ...check.measured, isLeaderSlow: true } }
+      : check;
+  },
+});
 
 /** Returns true if a different voting member could lead and needs at most half the time of the leader. */
 function isMuchSlowerLeader(
-  { measured, members: findings = [] }: CheckOf<'walFsync'>,
+  { measured, members: findings = [] }: CheckResult<WorstMeasure>,
   { members, leader }: ClusterFacts,
 ): boolean {
   const voters = new Set(members.filter(({ isLearner }) => !isLearner).map(({ id }) => hex(id)));
@@ -130,15 +188,24 @@ function isMuchSlowerLeader(
   );
 }
 
-export const backendCommit = p99Check('backendCommit', 'backendCommit', 'etcd_disk_backend_commit_duration_seconds');
+export const backendCommit = defineCheck({
+  id: 'backendCommit',
+  theme: 'disk',
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: p99Check('backendCommit', 'backendCommit', 'etcd_disk_backend_commit_duration_seconds'),
+});
 
-function p99Check<Id extends 'requestLatency' | 'walFsync' | 'backendCommit'>(
-  id: Id,
+function p99Check(
+  limit: 'requestLatency' | 'walFsync' | 'backendCommit',
   field: 'requests' | 'walFsync' | 'backendCommit',
   metric: string,
-): Check<Id> {
+): CheckRule<WorstMeasure> {
   return ({ members }, thresholds) =>
-    worstOfMembers(id, id === 'requestLatency' ? 'latency' : 'disk', thresholds[id], members, member =>
+    worstOfMembers(thresholds[limit], members, member =>
       mapFact(readingsOf(member), ({ first, last }) => p99(metric, first[field], last[field])),
     );
 }

@@ -1,28 +1,40 @@
 /** Checks how full the database is, and whether it is compacted and defragmented. */
 
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
-import { type ClusterFacts, type CompactionFacts, type HealthFacts, known } from '../healthFacts';
-import type { CheckMeasures, CheckOf, CheckStatus, Limit } from '../healthReport';
+import { type ClusterFacts, type CompactionFacts, type HealthFacts, known, type LargeObject } from '../healthFacts';
 import { spaceOf } from '../members/memberSpace';
+import type { CheckStatus, Evaluation, Limit } from './checkResult';
 import {
   allowanceOf,
-  type Check,
   grade,
   type MemberNumber,
   mapFact,
   missingMetric,
   reported,
+  type SpaceCauses,
+  type WorstMeasure,
   withLargest,
   worstOfMembers,
   worstStatus,
 } from './checkTools';
+import { defineCheck } from './defineCheck';
 
-export const quotaUse: Check<'quotaUse'> = (facts, thresholds) =>
-  withLargest(quotaUseOf(facts, thresholds.quotaUse), facts);
+export const quotaUse = defineCheck({
+  id: 'quotaUse',
+  theme: 'space',
+  judgesDatabaseSize: true,
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: true,
+  threatensService: false,
+  isLasting: true,
+  evaluate: (facts, thresholds): Evaluation<WorstMeasure & SpaceCauses> =>
+    withLargest(quotaUseOf(facts, thresholds.quotaUse), facts),
+});
 
 /** The same check without what fills the database, from the facts of the members alone. */
-export function quotaUseOf({ members }: ClusterFacts, limit: Limit): CheckOf<'quotaUse'> | undefined {
-  return worstOfMembers('quotaUse', 'space', limit, members, member =>
+export function quotaUseOf({ members }: ClusterFacts, limit: Limit): Evaluation<WorstMeasure> {
+  return worstOfMembers(limit, members, member =>
     mapFact(member.status, ({ databaseSize }) => {
       const { quota, quotaSource } = spaceOf(member);
       return quota === undefined || quotaSource === 'assumed'
@@ -32,64 +44,103 @@ export function quotaUseOf({ members }: ClusterFacts, limit: Limit): CheckOf<'qu
   );
 }
 
-export const databaseSize: Check<'databaseSize'> = ({ members }, thresholds) =>
-  worstOfMembers('databaseSize', 'space', thresholds.databaseSize, members, ({ status }) =>
-    mapFact(status, ({ databaseSize: size }) => known({ value: Number(size) })),
-  );
+export const databaseSize = defineCheck({
+  id: 'databaseSize',
+  theme: 'space',
+  judgesDatabaseSize: true,
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: ({ members }, thresholds): Evaluation<WorstMeasure> =>
+    worstOfMembers(thresholds.databaseSize, members, ({ status }) =>
+      mapFact(status, ({ databaseSize: size }) => known({ value: Number(size) })),
+    ),
+});
 
-/** The space that a defragmentation would free; `ok` if it is small. */
-export const reclaimableSpace: Check<'reclaimableSpace'> = (facts, thresholds) => {
-  // A learner refuses to be defragmented.
-  const members = facts.members.filter(({ isLearner }) => !isLearner);
-  const check = worstOfMembers('reclaimableSpace', 'space', thresholds.reclaimableSpace, members, ({ status }) =>
-    mapFact(status, ({ databaseSize: size, databaseSizeInUse: inUse }) => known(share(size - inUse, size))),
-  );
-  if (!check) {
-    return undefined;
-  }
-  const findings = (check.members ?? []).map((finding, index) => {
-    const status = members[index]?.status.value;
-    const bytes = status ? Number(status.databaseSize - status.databaseSizeInUse) : 0;
-    const isNoticeable = grade(bytes, thresholds.noticeableSpace) !== 'ok';
-    return finding.status === 'unknown' || isNoticeable ? finding : { ...finding, status: 'ok' as const };
-  });
-  const status = worstStatus(findings.map(finding => finding.status));
-  return { ...check, status, members: findings, ...allowanceOf(thresholds.noticeableSpace) };
-};
+/** The share of the database file that a defragmentation would free; `ok` if the amount is small. */
+export const reclaimableSpace = defineCheck({
+  id: 'reclaimableSpace',
+  theme: 'space',
+  judgesDatabaseSize: true,
+  area: 'operation',
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: (facts, thresholds): Evaluation<WorstMeasure> => {
+    // A learner refuses to be defragmented.
+    const members = facts.members.filter(({ isLearner }) => !isLearner);
+    const check = worstOfMembers(thresholds.reclaimableSpace, members, ({ status }) =>
+      mapFact(status, ({ databaseSize: size, databaseSizeInUse: inUse }) => known(share(size - inUse, size))),
+    );
+    if (!check) {
+      return undefined;
+    }
+    const findings = (check.members ?? []).map((finding, index) => {
+      const status = members[index]?.status.value;
+      const bytes = status ? Number(status.databaseSize - status.databaseSizeInUse) : 0;
+      const isNoticeable = grade(bytes, thresholds.noticeableSpace) !== 'ok';
+      return finding.status === 'unknown' || isNoticeable ? finding : { ...finding, status: 'ok' as const };
+    });
+    const status = worstStatus(findings.map(finding => finding.status));
+    return { ...check, status, members: findings, ...allowanceOf(thresholds.noticeableSpace) };
+  },
+});
 
 function share(part: bigint, whole: bigint): MemberNumber {
   return { value: whole > 0n ? Math.max(0, Number(part) / Number(whole)) : 0 };
+}
+
+interface CompactionMeasures {
+  /** Revisions that can still be read. */
+  readonly revisions: number;
+  readonly compactRevision: string;
+  readonly currentRevision: string;
+  /** Seconds since the oldest readable revision was written. */
+  readonly oldestAge?: number;
+  /** Seconds since the last compaction. */
+  readonly lastCompactionAge?: number;
 }
 
 /**
  * Checks whether old revisions are compacted. Evaluates their age, if known, but only if there are enough revisions to make
  * a compaction worthwhile.
  */
-export const compaction: Check<'compaction'> = (facts, thresholds) => {
-  const threshold = thresholds.compaction;
-  const { value, problem } = facts.compaction;
-  if (!value) {
-    return { id: 'compaction', theme: 'space', status: 'unknown', threshold, problem: reported(problem) };
-  }
-  const revisions = Number(value.currentRevision - value.compactRevision);
-  const ages = agesOf(facts, value);
-  const isMuch = grade(revisions, thresholds.keptRevisions) !== 'ok';
-  return {
-    id: 'compaction',
-    theme: 'space',
-    status: isMuch ? statusOfAge(value, ages, threshold) : 'ok',
-    measured: {
-      revisions,
-      compactRevision: value.compactRevision.toString(),
-      currentRevision: value.currentRevision.toString(),
-      ...ages,
-    },
-    threshold,
-    ...allowanceOf(thresholds.keptRevisions),
-  };
-};
+export const compaction = defineCheck({
+  id: 'compaction',
+  theme: 'space',
+  judgesDatabaseSize: true,
+  area: 'operation',
+  appliesTo: ['etcd', 'kine'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: (facts, thresholds): Evaluation<CompactionMeasures> => {
+    const threshold = thresholds.compaction;
+    const { value, problem } = facts.compaction;
+    if (!value) {
+      return { status: 'unknown', threshold, problem: reported(problem) };
+    }
+    const revisions = Number(value.currentRevision - value.compactRevision);
+    const ages = agesOf(facts, value);
+    const isMuch = grade(revisions, thresholds.keptRevisions) !== 'ok';
+    return {
+      status: isMuch ? statusOfAge(value, ages, threshold) : 'ok',
+      measured: {
+        revisions,
+        compactRevision: value.compactRevision.toString(),
+        currentRevision: value.currentRevision.toString(),
+        ...ages,
+      },
+      threshold,
+      ...allowanceOf(thresholds.keptRevisions),
+    };
+  },
+});
 
-type Ages = Pick<CheckMeasures['compaction'], 'oldestAge' | 'lastCompactionAge'>;
+type Ages = Pick<CompactionMeasures, 'oldestAge' | 'lastCompactionAge'>;
 
 function agesOf({ takenAt }: HealthFacts, { oldestRevisionAt, lastCompactionAt }: CompactionFacts): Ages {
   const secondsSince = (moment: number) => Math.max(0, (takenAt - moment) / 1000);
@@ -107,33 +158,52 @@ function statusOfAge({ compactRevision }: CompactionFacts, ages: Ages, threshold
   return compactRevision === 0n ? 'warning' : 'unknown';
 }
 
+interface LargeObjectsMeasures {
+  /** Keys in the store. */
+  readonly count: number;
+  /** Keys whose values were read. */
+  readonly sampled: number;
+  /** Size of the largest value that was read, in bytes. */
+  readonly largest: number;
+  /** The values over the limit, largest first. */
+  readonly objects: readonly (Omit<LargeObject, 'key'> & { readonly key: string })[];
+}
+
 /** Checks for values, anywhere in the keyspace, that are close to the largest request that etcd accepts. */
-export const largeObjects: Check<'largeObjects'> = ({ valueSizes }, thresholds) => {
-  if (!valueSizes) {
-    return undefined;
-  }
-  const threshold = thresholds.largeObjects;
-  const { value, problem } = valueSizes;
-  if (!value) {
-    return { id: 'largeObjects', theme: 'space', status: 'unknown', threshold, problem: reported(problem) };
-  }
-  const { count, examined: sampled, largest: objects } = value;
-  const largest = objects[0]?.size ?? 0;
-  return {
-    id: 'largeObjects',
-    theme: 'space',
-    status: sampled === 0 && count > 0 ? 'unknown' : grade(largest, threshold),
-    measured: {
-      count,
-      sampled,
-      largest,
-      objects: objects
-        .filter(({ size }) => grade(size, threshold) !== 'ok')
-        .map(({ key, ...object }) => ({ ...object, key: keyTextOf(key) })),
-    },
-    threshold,
-  };
-};
+export const largeObjects = defineCheck({
+  id: 'largeObjects',
+  theme: 'space',
+  judgesDatabaseSize: false,
+  area: 'operation',
+  appliesTo: ['etcd', 'kine'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: ({ valueSizes }, thresholds): Evaluation<LargeObjectsMeasures> => {
+    if (!valueSizes) {
+      return undefined;
+    }
+    const threshold = thresholds.largeObjects;
+    const { value, problem } = valueSizes;
+    if (!value) {
+      return { status: 'unknown', threshold, problem: reported(problem) };
+    }
+    const { count, examined: sampled, largest: objects } = value;
+    const largest = objects[0]?.size ?? 0;
+    return {
+      status: sampled === 0 && count > 0 ? 'unknown' : grade(largest, threshold),
+      measured: {
+        count,
+        sampled,
+        largest,
+        objects: objects
+          .filter(({ size }) => grade(size, threshold) !== 'ok')
+          .map(({ key, ...object }) => ({ ...object, key: keyTextOf(key) })),
+      },
+      threshold,
+    };
+  },
+});
 
 const maxCharacters = 500;
 

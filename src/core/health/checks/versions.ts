@@ -1,6 +1,5 @@
 /** Checks of the etcd versions that the members run. */
 import type { HealthFacts, MemberFacts } from '../healthFacts';
-import type { CheckMeasures, CheckOf, CheckStatus, MemberFinding } from '../healthReport';
 import {
   type Advisory,
   advisories,
@@ -12,26 +11,54 @@ import {
   parseRelease,
   type Release,
 } from './advisories';
-import { type Check, findingOfStatus, firstProblem, gradeAgreement, worstStatus } from './checkTools';
+import type { CheckResult, CheckStatus, Evaluation, MemberFinding } from './checkResult';
+import { findingOfStatus, firstProblem, gradeAgreement, worstStatus } from './checkTools';
+import { defineCheck } from './defineCheck';
+
+interface VersionsEqualMeasures {
+  readonly versions: readonly string[];
+}
 
 /** Members run different versions only during an upgrade. */
-export const versionsEqual: Check<'versionsEqual'> = ({ members }) => {
-  const findings = findingsOf(members, () => ({ status: 'ok' }));
-  const versions = versionsOf(findings);
-  const status = gradeAgreement(versions);
-  return {
-    id: 'versionsEqual',
-    theme: 'versions',
-    status,
-    ...(status === 'unknown' ? firstProblem(findings) : { measured: { versions } }),
-    members: findings,
-  };
-};
+export const versionsEqual = defineCheck({
+  id: 'versionsEqual',
+  theme: 'versions',
+  area: 'security',
+  isAboutExposure: false,
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: ({ members }): Evaluation<VersionsEqualMeasures> => {
+    const findings = findingsOf(members, () => ({ status: 'ok' }));
+    const versions = versionsOf(findings);
+    const status = gradeAgreement(versions);
+    return {
+      status,
+      ...(status === 'unknown' ? firstProblem(findings) : { measured: { versions } }),
+      members: findings,
+    };
+  },
+});
 
-export const versionSupported: Check<'versionSupported'> = ({ members }) => {
-  const findings = findingsOf(members, release => ({ status: supportOf(release) }));
-  return versionCheck('versionSupported', findings, { versions: versionsOf(findings) });
-};
+interface VersionSupportedMeasures {
+  readonly versions: readonly string[];
+}
+
+export const versionSupported = defineCheck({
+  id: 'versionSupported',
+  theme: 'versions',
+  area: 'security',
+  isAboutExposure: false,
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: ({ members }): Evaluation<VersionSupportedMeasures> => {
+    const findings = findingsOf(members, release => ({ status: supportOf(release) }));
+    return versionCheck(findings, { versions: versionsOf(findings) });
+  },
+});
 
 function supportOf(release: Release): CheckStatus {
   if (compareReleases(release, oldestMaintained) >= 0) {
@@ -40,34 +67,54 @@ function supportOf(release: Release): CheckStatus {
   return compareReleases(release, oldestTolerated) >= 0 ? 'warning' : 'critical';
 }
 
+interface VersionKnownBadMeasures {
+  readonly advisories: readonly string[];
+  /** Those advisories that matter only during a rare manual operation. */
+  readonly notes: readonly string[];
+  /** The date on which the list of advisories was last checked, as `YYYY-MM-DD`. */
+  readonly checkedOn: string;
+  /** Days since then. */
+  readonly age: number;
+}
+
 /** Advisories that are only notes leave a member `ok`. */
-export const versionKnownBad: Check<'versionKnownBad'> = facts => {
-  const found = new Set<Advisory>();
-  const findings = findingsOf(facts.members, (release, member) => {
-    const known = advisories.filter(
-      advisory =>
-        isAffected(release, advisory) &&
-        !(advisory.needsAuthentication && !mayHaveAuthentication(facts)) &&
-        !(advisory.needsTls && !member.endpoint?.startsWith('https:')) &&
-        !(advisory.needsSingleMember && facts.members.length > 1) &&
-        !(advisory.needsSeveralMembers && facts.memberList.value?.length === 1),
-    );
-    for (const advisory of known) {
-      found.add(advisory);
-    }
-    return {
-      status: worstStatus(known.map(({ severity }) => (severity === 'note' ? 'ok' : severity)).concat('ok')),
-      details: known.map(({ id }) => id),
-    };
-  });
-  const age = Math.max(0, Math.floor((facts.takenAt - Date.parse(advisoriesCheckedOn)) / day));
-  return versionCheck('versionKnownBad', findings, {
-    advisories: idsOf([...found]),
-    notes: idsOf([...found].filter(({ severity }) => severity === 'note')),
-    checkedOn: advisoriesCheckedOn,
-    age,
-  });
-};
+export const versionKnownBad = defineCheck({
+  id: 'versionKnownBad',
+  theme: 'versions',
+  area: 'security',
+  isAboutExposure: false,
+  appliesTo: ['etcd'],
+  provesHealth: false,
+  threatensService: false,
+  isLasting: true,
+  evaluate: (facts): Evaluation<VersionKnownBadMeasures> => {
+    const found = new Set<Advisory>();
+    const findings = findingsOf(facts.members, (release, member) => {
+      const known = advisories.filter(
+        advisory =>
+          isAffected(release, advisory) &&
+          !(advisory.needsAuthentication && !mayHaveAuthentication(facts)) &&
+          !(advisory.needsTls && !member.endpoint?.startsWith('https:')) &&
+          !(advisory.needsSingleMember && facts.members.length > 1) &&
+          !(advisory.needsSeveralMembers && facts.memberList.value?.length === 1),
+      );
+      for (const advisory of known) {
+        found.add(advisory);
+      }
+      return {
+        status: worstStatus(known.map(({ severity }) => (severity === 'note' ? 'ok' : severity)).concat('ok')),
+        details: known.map(({ id }) => id),
+      };
+    });
+    const age = Math.max(0, Math.floor((facts.takenAt - Date.parse(advisoriesCheckedOn)) / day));
+    return versionCheck(findings, {
+      advisories: idsOf([...found]),
+      notes: idsOf([...found].filter(({ severity }) => severity === 'note')),
+      checkedOn: advisoriesCheckedOn,
+      age,
+    });
+  },
+});
 
 const day = 24 * 60 * 60 * 1000;
 
@@ -108,14 +155,8 @@ function versionsOf(findings: readonly MemberFinding[]): readonly string[] {
 }
 
 /** @param measured Omitted if no member has reported its version. */
-function versionCheck<Id extends 'versionSupported' | 'versionKnownBad'>(
-  id: Id,
-  findings: readonly MemberFinding[],
-  measured: CheckMeasures[Id],
-): CheckOf<Id> {
+function versionCheck<Measures>(findings: readonly MemberFinding[], measured: Measures): CheckResult<Measures> {
   return {
-    id,
-    theme: 'versions',
     status: worstStatus(findings.map(({ status }) => status)),
     members: findings,
     ...(versionsOf(findings).length > 0 ? { measured } : firstProblem(findings)),

@@ -1,5 +1,5 @@
+import type { Limit } from '../checks/checkResult';
 import { grade } from '../checks/checkTools';
-import type { Limit } from '../healthReport';
 
 /** The latencies of a member's linearizable reads, in milliseconds. One or several of each member, over the same time. */
 type Latencies = readonly number[];

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Limit, Unit } from '../../../../core/health/healthReport';
+import type { Limit, Unit } from '../../../../core/health/checks/checkResult';
 import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
 import * as quantity from '../../../../report/quantityText';
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../../core/base/bytes';
-import type { CheckMeasures, SpaceUse } from '../../../../core/health/healthReport';
+import type { SpaceCauses, SpaceUse } from '../../../../core/health/checks/checkTools';
+import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { clearStatusCommand } from '../../../../core/kubernetes/kubectlCommands';
 import { pathText } from '../../../../core/kubernetes/problem';
 import { patient } from '../../../../report/etcdctlCommand';
@@ -22,7 +23,7 @@ export function spaceTexts() {
   const currentData = l10n.t(
     'Current data fills most of the database, so a compaction alone will probably free little. First delete what is not needed from the largest prefixes and resources, or raise `--quota-backend-bytes` on every member, up to 8 GiB. Then run the commands.',
   );
-  const causes = ({ largest, smallQuota }: Pick<CheckMeasures['quotaUse'], 'largest' | 'smallQuota'>) =>
+  const causes = ({ largest, smallQuota }: SpaceCauses) =>
     smallQuota
       ? [
           {
