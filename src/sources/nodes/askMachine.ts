@@ -33,6 +33,10 @@ const maxSilence = 5000;
 
 /** @throws EtcdscopeError `cancelled`. */
 export async function askPort(host: string, port: number, signal: AbortSignal): Promise<MachineAnswer> {
+  // A peer URL comes from the cluster, and can have any number.
+  if (port < 1 || port > 65_535) {
+    return 'notAsked';
+  }
   const socket = connect({ host, port, autoSelectFamily: false });
   // A name server that does not answer says nothing about the machine.
   let timeoutCode = 'EAI_AGAIN';

@@ -23,6 +23,7 @@ describe('a machine that is declared gone', () => {
   it('answers if it refuses a connection, and was not asked if its name is unknown', async () => {
     const [port = 0] = await freePorts(1);
     assert.equal(await askPort('127.0.0.1', port, signal), 'answers');
+    assert.equal(await askPort('127.0.0.1', 99_999, signal), 'notAsked');
     assert.equal(await askPort('gone.invalid', port, signal), 'notAsked');
   });
 

@@ -6,10 +6,11 @@
 /**
  * `find_owner PATH…` prints the first other user who can change a path or a folder above it, and `-` if several can or if that is
  * unknown. It prints nothing if only root or the caller can. All folders above that user's are safe, so the answer has no race.
+ * The group root counts as others: the rights of an ACL appear as those of the group (acl(5)), and containers often have that group.
  */
 export const defineFindOwner = `find_owner() { namei -l -- "$@" 2>/dev/null | awk -v me="$(id -un)" '$1 !~ /^[-dl][-rwxsStT]+$/ { next } { seen = 1 }
   $2 != "root" && $2 != me { print $2; exit }
-  $1 ~ /^[-d].......w[^t]/ || ($1 ~ /^[-d]....w...[^t]/ && $3 != "root" && $3 != me) { print "-"; exit }
+  $1 ~ /^[-d].......w[^t]/ || ($1 ~ /^[-d]....w...[^t]/ && (me == "root" || $3 != me)) { print "-"; exit }
   END { if (!seen) print "-" }'; }`;
 
 /** `is_trusted PROGRAM` succeeds if the program is installed, and no other user can replace it. */

@@ -69,7 +69,7 @@ describe('the steps on a node whose data belongs to a different user', () => {
 
   it('refuse a data directory that several users can change', () => {
     assert.equal(carryOut({ kind: 'checkLauncher', node }), 'exit 0');
-    for (const change of ['chown root:daemon data; chmod 770 data', 'chown root:root data; chmod 707 data']) {
+    for (const change of ['chown root:daemon data; chmod 770 data', 'chown root:root data', 'chmod 707 data']) {
       shell(change);
       assert.match(carryOut({ kind: 'checkLauncher', node }), /other than its owner/, change);
     }
