@@ -165,7 +165,7 @@ describe('etcdscope repair on real nodes', function () {
     await onAll(startUnit);
     await nodes.on('cp1', 'until /share/etcdctl put /key served; do sleep 1; done');
     await nodes.on('cp3', 'systemctl stop etcd');
-    await repair(`${allHosts} --yes --confirm cp1`, refused('has accepted writes since'));
+    await repair(`${allHosts} --yes --confirm cp1`, refused('accepted writes since'));
     await repair(`${allHosts} --undo --yes`, /is undone.*exit 0$/s);
     await repair(restore, /Repaired.*exit 0$/s);
     await expectValue('saved');

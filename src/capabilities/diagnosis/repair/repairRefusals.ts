@@ -103,7 +103,7 @@ export function describeRefusal({
       return [
         l10n.t('Not gone: {0} still answers', names),
         l10n.t(
-          'A machine that refuses a connection or a user is on. Name it with --ssh instead, repair the network, or turn the machine off.',
+          'A machine that refuses a connection or a user is on. Name it with --ssh instead, repair the network, or turn the machine off. If a firewall of your own network refuses in its place, run this on a node that is left.',
         ),
       ];
     case 'majorityIntact':
@@ -165,8 +165,10 @@ export function describeRefusal({
       ];
     case 'servedSince':
       return [
-        l10n.t('The restore {0} was interrupted, and the cluster has accepted writes since', names),
-        l10n.t('Finishing it would discard them. Close it with --undo, or plan a new restore with --from.'),
+        l10n.t('The restore {0} was interrupted, and the cluster has probably accepted writes since', names),
+        l10n.t(
+          'Finishing it would discard them. Plan a new restore with --from, or close it with --undo, which puts the former settings back and restarts the API servers.',
+        ),
       ];
     case 'undoing':
       return [l10n.t('An undo was interrupted'), l10n.t('Finish it with --undo.')];
