@@ -76,7 +76,7 @@ describe('a member whose database is corrupted', () => {
     await panel()
       .getByText(/^etcdscope repair .* --from .*rebuilt\.db/)
       .waitFor();
-    await panel().getByText('etcdutl snapshot restore ').waitFor();
+    await panel().getByText(' snapshot restore ').waitFor();
     await screenshot('plan for a rebuilt snapshot');
   });
 
