@@ -18,7 +18,11 @@ import { leaderOf } from './members/quorum';
 /** A member's status, or the reason why it has none; further answers are pending. */
 export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'isEndpointShared' | 'status'>;
 
-export interface HashOptions extends DeadlineOptions {
+export interface ComparisonOptions extends Omit<DeadlineOptions, 'access'> {
+  readonly access: Pick<DeadlineOptions['access'], 'hashKv' | 'look'>;
+}
+
+export interface HashOptions extends ComparisonOptions {
   readonly isSkipped?: boolean | undefined;
 }
 
@@ -85,23 +89,23 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
  */
 export async function findRevisionGap(
   members: readonly MemberStanding[],
-  { access, deadline, signal }: DeadlineOptions,
+  { access, deadline, signal }: ComparisonOptions,
 ): Promise<RevisionGap | undefined> {
   // Members that follow different leaders can be separate clusters, which a different check reports.
   const leader = leaderOf(members);
-  const followers = members.flatMap(({ endpoint, status: { value } }) =>
+  const followers = members.flatMap(({ id, endpoint, status: { value } }) =>
     endpoint !== undefined && value && value.leader === leader && !value.isLearner
-      ? [{ endpoint, revision: value.header.revision }]
+      ? [{ id, endpoint, revision: value.header.revision }]
       : [],
   );
   const revision = newest(followers.map(each => each.revision)) ?? 0n;
   const options = { timeoutMilliseconds: deadline.left, signal };
+  const lower = followers.filter(each => each.revision < revision);
   const answers = await Promise.all(
-    followers
-      .filter(each => each.revision < revision)
-      .map(({ endpoint }) => settleAsFact(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
+    lower.map(({ endpoint }) => settleAsFact(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
   );
-  return answers.some(({ value }) => value && value.revision < revision) ? { revision } : undefined;
+  const behind = lower.filter((_, index) => (answers[index]?.value?.revision ?? revision) < revision);
+  return behind.length > 0 ? { revision, behind: behind.map(({ id }) => id) } : undefined;
 }
 
 function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked> | undefined {

@@ -203,6 +203,8 @@ export interface ConsistencyFacts {
 export interface RevisionGap {
   /** The revision that one member had before a different one answered a linearizable read with a lower one. */
   readonly revision: bigint;
+  /** The ids of those that answered with a lower one. */
+  readonly behind: readonly bigint[];
 }
 
 export interface CompactionFacts {
