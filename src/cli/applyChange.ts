@@ -19,6 +19,7 @@ interface Answers {
   readonly output: string;
   readonly yes?: boolean;
   readonly confirm?: string;
+  readonly all?: unknown;
 }
 
 /** Prints the consequences of a change, and makes it if the options confirm it. Returns the exit code. */
@@ -26,7 +27,7 @@ export async function applyChange(
   capability: AnyCapability,
   change: ClusterChange,
   { signal, progress, warn }: ChangeControl,
-  { output, yes, confirm }: Answers,
+  { output, yes, confirm, all }: Answers,
   session: Session,
 ): Promise<number> {
   const { terminal, options, isJson } = session;
@@ -34,7 +35,11 @@ export async function applyChange(
   const report = capability.report(change);
   const isRefused = !apply && report.verdict.level === 'bad';
   if (!isJson) {
-    await terminal.print(output === 'markdown' ? markdownOfReport(report) : textOfReport(report, terminal.text));
+    await terminal.print(
+      output === 'markdown'
+        ? markdownOfReport(report)
+        : textOfReport(report, { ...terminal.text, showsAll: all === true }),
+    );
   }
   const isConfirmed = yes && (mustType === undefined || confirm === mustType);
   let outcome: ChangeOutcome | undefined;

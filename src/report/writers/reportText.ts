@@ -45,11 +45,20 @@ export function textOfReport(report: AnyReport, options: TextOptions = {}): stri
   if (notice) {
     page.add(notice, { first: `${levelSymbols.warning} `, style: 'warning' });
   }
-  for (const section of sections) {
-    const isOmitted = section.isOptional && !options.showsAll;
-    page.section(
-      isOmitted ? { title: l10n.t('{0}. To list them, add --all.', section.title), text: section.text } : section,
-    );
+  let omitted: string[] = [];
+  for (const [index, section] of sections.entries()) {
+    const isOmitted = (each: AnyReport['sections'][number] | undefined) => each?.isOptional && !options.showsAll;
+    if (!isOmitted(section)) {
+      page.section(section);
+      continue;
+    }
+    omitted.push(section.title);
+    const next = sections[index + 1];
+    // Sections that follow each other share a line, unless one has a summary.
+    if (section.text || next?.text || !isOmitted(next)) {
+      page.section({ title: l10n.t('{0}. To list them, add --all.', omitted.join(', ')), text: section.text });
+      omitted = [];
+    }
   }
   return `${page.lines.join('\n')}\n`;
 }
