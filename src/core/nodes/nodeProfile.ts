@@ -57,8 +57,6 @@ export interface NodeProfile {
   readonly manifests: readonly string[];
   /** From files only, because any user can start a process with the name etcd. */
   readonly flags: Flags;
-  /** The paths of the files that `flags` come from, other than those of a unit itself. */
-  readonly settingsFiles: readonly string[];
   /** Undefined if the probe cannot see all processes. */
   readonly isRunning: boolean | undefined;
   readonly processFlags: Flags | undefined;
@@ -70,6 +68,15 @@ export interface NodeProfile {
   readonly dataDirectory: string;
   /** In the data directory and beside it, also in copies that were set aside. */
   readonly databases: readonly NodeDatabase[];
+  /** False unless the data directory has both a database and a write-ahead log. */
+  readonly hasData: boolean;
+  /** When a file of these was last written, in milliseconds since 1970; undefined if there is none. */
+  readonly writtenAt: number | undefined;
+  /** Of the last repair; undefined if there is none. `isLocked` is true while one runs. */
+  readonly journal: { readonly content: string; readonly writtenAt: number } | undefined;
+  readonly isLocked: boolean;
+  /** A file with settings of etcd, or the journal, that a user other than root can change. */
+  readonly foreignFile: string | undefined;
   /** On the file system of the data directory. */
   readonly freeBytes: number | undefined;
   readonly certificates: readonly NodeCertificate[];

@@ -16,9 +16,11 @@ export function writeCommands<Kind extends StepKind>(step: NodeStep<Kind>, run =
   return distributionOf(step.node).driver[step.kind]?.(step, run);
 }
 
+const localKinds: readonly StepKind[] = ['rebuild', 'upload', 'createJoinToken', 'copyAuthority'];
+
 /** Returns true if a step runs on the user's machine, and not on its node. */
 export function isLocalStep({ kind, node }: NodeStep): boolean {
-  return kind === 'rebuild' || kind === 'upload' || kind === 'createJoinToken' || !distributionOf(node).hasShell;
+  return localKinds.includes(kind) || !distributionOf(node).hasShell;
 }
 
 /**

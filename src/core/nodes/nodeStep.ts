@@ -47,6 +47,10 @@ export interface StepFields {
   requireDown: { readonly clusterId?: string | undefined };
   /** Proves that the machines of some members answer no packet of this node. */
   requireGone: { readonly peerUrls: readonly string[] };
+  /** Proves that no etcd listens at some peer URLs. Their machines can be on. */
+  requireNoListener: { readonly peerUrls: readonly string[] };
+  /** Checks that the data directory has room for a database of this size, beside the old data. */
+  checkSpace: { readonly bytes: number };
   requireNoLaterWrites: { readonly revision: number };
   /** Checks that a node whose distribution manages its members is configured for joining the others, or else for a restore. */
   checkRole: { readonly joins: boolean };
@@ -89,8 +93,12 @@ export interface StepFields {
   updateMember: Through & ListedAs;
   /** Compacts all history, and defragments one member at a time. With an ID in hexadecimal digits, only that member may answer. */
   freeSpace: Through & Pick<ListedAs, 'id'>;
-  disarmAlarms: object;
+  disarmAlarms: Partial<Through>;
 
+  /** Runs on the user's machine: copies the CA of etcd, with its key, from a different node into the work folder. */
+  copyAuthority: { readonly from: NodeSetup };
+  /** Installs that copy if it has this SHA-256 fingerprint, and keeps the former CA in the work folder. */
+  installAuthority: { readonly fingerprint: string };
   keepCertificates: object;
   /** Without a role, all of them. They keep their names and addresses. */
   renewCertificates: { readonly role?: CertificateRole };
@@ -112,8 +120,8 @@ export interface StepFields {
   awaitMember: { readonly minRevision: bigint };
   /** Grants a lease and revokes it, which changes no key. */
   proveWrites: object;
-  /** Waits until all members have the same cluster ID and the same hash. */
-  requireAgreement: object;
+  /** Waits until the members have the same cluster ID and the same hash. Without `through`, all of them. */
+  requireAgreement: Partial<Through>;
   awaitKubectl: object;
   showState: object;
   compareHashes: Through;
@@ -138,4 +146,9 @@ export function stepsOn(
 /** Returns a name for one run, such as `20270102-031500`. The folders that it creates or sets aside have it. */
 export function nameRun(time = Date.now()): string {
   return new Date(time).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
+}
+
+/** Returns the time in the name of a run, in milliseconds since 1970. */
+export function readRunTime(run: string): number {
+  return Date.parse(run.replace(/^(....)(..)(..)-(..)(..)(..)$/, '$1-$2-$3T$4:$5:$6Z')) || 0;
 }

@@ -1,7 +1,6 @@
 /** What a repair must know about a machine besides its profile. It only reads. */
 
 import { X509Certificate } from 'node:crypto';
-import { shellWord } from '../base/shellWord';
 import type { Member } from '../diagnosis/knownMember';
 import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
 import { pki } from '../nodes/distributions/kubeadm';
@@ -56,10 +55,7 @@ export async function surveyMachine(
     return isSuccess ? output.trim() : '';
   };
   const isFree = (await run(`[ ! -e ${lockFile} ] || flock -w ${lockSeconds} ${lockFile} true`)).isSuccess;
-  const paths = [distributionOf(node).execution?.settingsPaths, ...profile.settingsFiles.map(shellWord), journalFile];
-  const foreign = await read(
-    `for file in ${paths.join(' ')}; do [ -z "$(find_owner "$file")" ] || echo "$file"; done | head -n 1`,
-  );
+  const foreign = profile.foreignFile ?? '';
   const hasKubectl = (await run(`[ -e ${adminConfiguration} ]`, 'is_trusted kubectl')).isSuccess;
   const doubts: readonly (Machine['doubt'] | false)[] = [
     !isFree && { reason: 'locked', subject: lockFile },

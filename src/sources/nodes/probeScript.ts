@@ -5,6 +5,8 @@
 
 import { allDistributions, collectFromDistributions } from '../../core/nodes/distributions';
 import { defineFindOwner, defineIsTrusted } from '../../core/nodes/drivers/ownership';
+import { lockFile } from '../../core/repair/nodeShell';
+import { journalFile } from '../../core/repair/repairJournal';
 import { settingsFilter } from './settingsFilter';
 
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */
@@ -30,6 +32,9 @@ const knownCertificates = allDistributions.flatMap(({ client }) =>
   client ? [client.caFile, onThisNode(client.certificateFile)] : [],
 );
 const services = collectFromDistributions('service');
+
+/** The journal of a restore on nine nodes has about 100 kB. */
+const maxJournalBytes = 1_000_000;
 
 /** Any user can start processes, so they must not crowd out the other parts. */
 const maxProcesses = 20;
@@ -93,8 +98,16 @@ all=$(printf '%s\n' "$all"; settings_of "$(printf '%s\n' "$manifests" "$parked" 
   run find -H "$root$data"* -maxdepth 4 -path '*/snap/db' ! -path '*[[:cntrl:]]*' -exec stat -c '%s %U %n' {} + | head -n 20 |
     while read -r bytes owner file; do printf '%s\n' "$bytes $owner ${'$'}{file#"$root"}"; done
   part ls "$data"; run ls -la "$root$data/" | grep ' member$'; run ls -laR "$root$data/member" | head -n 300
+  part written "$data"; run stat -c '%Y %n' "$root$data/member/snap/db" "$root$data"/member/wal/*.wal | tail -n 1000
   part df "$data"; run df -Pk "$root$data"
 done
+
+foreign() { while read -r file; do [ -z "$file" ] || [ -z "$(find_owner "$file")" ] || part "$1" "${'$'}{file#"$root"}"; done; }
+printf '%s\n' "$manifests" "$parked" "$named" | foreign foreignSettings
+run systemctl show etcd -p FragmentPath,DropInPaths --value | grep -o '/[^ ]*' | foreign foreignUnit
+echo "$root${journalFile}" | foreign foreignJournal
+[ ! -f "$root${journalFile}" ] || { part journal "$(stat -c %Y "$root${journalFile}")"; head -c ${maxJournalBytes} "$root${journalFile}"; }
+[ ! -r "$root${lockFile}" ] || flock -n 0 <"$root${lockFile}" || part locked
 `;
 
 /**

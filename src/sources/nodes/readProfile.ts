@@ -42,10 +42,13 @@ export function readProfile(output: ProbeOutput): ProbedNode {
     launcher,
     manifests: output.all('manifestName').map(({ path }) => path),
     flags,
-    settingsFiles: settings.filter(({ kind }) => kind !== 'unit').map(({ path }) => path),
     ...findProcess(output, launcher, flags),
     dataDirectory,
     databases: readDatabases(output),
+    ...readDataFiles(output, dataDirectory),
+    journal: readJournal(output),
+    isLocked: output.has('locked'),
+    foreignFile: findForeignFile(output, launcher, settings),
     freeBytes: freeKibibytes === undefined ? undefined : Number(freeKibibytes) * 1024,
     certificates,
     addresses: output.lines('addresses'),
@@ -152,6 +155,33 @@ function findProcess(
     lastExit: reason ? { reason, time: Date.parse(time) } : undefined,
     isRunning: isSeen || (output.has('allProcesses') ? false : undefined),
   };
+}
+
+function readDataFiles(output: ProbeOutput, dataDirectory: string): Pick<NodeProfile, 'hasData' | 'writtenAt'> {
+  const part = output.all('written').find(({ path }) => path.replace(/\/+$/, '') === dataDirectory);
+  const lines = part?.text.split('\n').filter(Boolean) ?? [];
+  return {
+    hasData: lines.some(line => line.endsWith('/db')) && lines.some(line => line.endsWith('.wal')),
+    writtenAt: Math.max(0, ...lines.map(line => Number.parseInt(line, 10) * second || 0)) || undefined,
+  };
+}
+
+function readJournal(output: ProbeOutput): NodeProfile['journal'] {
+  const [part] = output.all('journal');
+  return part && { content: part.text.trim(), writtenAt: Number(part.path) * second };
+}
+
+function findForeignFile(
+  output: ProbeOutput,
+  launcher: Launcher | undefined,
+  settings: readonly ProbePart[],
+): string | undefined {
+  const foreign = [
+    ...output.all('foreignSettings').filter(({ path }) => settings.some(used => used.path === path)),
+    ...(launcher?.kind === 'unit' ? output.all('foreignUnit') : []),
+    ...output.all('foreignJournal'),
+  ];
+  return foreign[0]?.path;
 }
 
 function readDatabases(output: ProbeOutput): readonly NodeDatabase[] {

@@ -2,7 +2,7 @@
 
 import type { Driver } from '../drivers/driver';
 import type { NodeProfile } from '../nodeProfile';
-import type { ClientFiles } from '../nodeSetup';
+import type { ClientFiles, NodeSetup, Peer } from '../nodeSetup';
 import type { NodeStep } from '../nodeStep';
 import type { Rejoin } from '../planRejoin';
 import type { Restore, RestoreSteps } from '../planRestore';
@@ -47,10 +47,12 @@ export interface MemberTraces {
 
 /** What `repair` requires to carry out steps on a node. */
 export interface Execution {
-  /** The files and folders from which its steps take paths, as words of the shell. Only root may be able to change them. */
-  readonly settingsPaths: string;
   /** Returns false if the member is not started from the place that the steps change. */
   isInUsualPlace(profile: NodeProfile): boolean;
+  /** Returns the file with which the step `stop` keeps a member stopped, and the command that starts it again. */
+  findStopMark(node: NodeSetup): { readonly path: string; readonly startCommand: string };
+  /** Returns the command with which a person lets a new machine join. It runs on a node that works. */
+  writeJoinCommand(peer: Peer): string;
 }
 
 /** A distribution with procedures. Each member is required, so that a new one does not compile until all is decided. */

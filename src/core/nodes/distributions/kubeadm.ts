@@ -10,6 +10,8 @@ import {
   hasTools,
   isStopped,
   linkTools,
+  runAsRootOn,
+  waitingSteps,
 } from '../drivers/commonDriver';
 import {
   checkKeyNames,
@@ -26,6 +28,7 @@ import {
   type Commands,
   check,
   type Driver,
+  findWorkFolder,
   isSimpleFlag,
   patience,
   requireTrusted,
@@ -92,9 +95,17 @@ function writeConfiguration({ name, peerUrl }: NodeSetup, ...lines: readonly str
   ];
 }
 
+/** Each start of the container has its own file. The newest comes first. */
+const listLogs = 'ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log';
+
 const driver: Driver = {
   ...commonDriver,
   ...controlPlaneSteps,
+  ...waitingSteps(() => ({
+    identifyStart: `${listLogs} | head -n 1`,
+    printLog: `${listLogs} | head -n 2 | tac | xargs -r tail -qn 100`,
+    hasGivenUp: 'false',
+  })),
   prepare: ({ node }) => [
     findManifest,
     ...(node.peerUrl === blanks.peerUrl
@@ -162,6 +173,20 @@ const driver: Driver = {
   restoreSettings: () => [`[ -e ${manifests}/etcd.yaml ] || cp "$work/etcd.yaml" ${stoppedManifests}/`],
   alignFlags: () => editManifest(String.raw`s/^\s*- --/    - --/`),
   parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifests}/${fileName}`)} "$work/"`],
+  copyAuthority: ({ node, from }, run) => {
+    const folder = findWorkFolder(node, run);
+    const store = `umask 077 && mkdir -p ${folder} && tar -x -C ${folder}`;
+    return [`${runAsRootOn(from, `tar -ch -C ${pki}/etcd ca.crt ca.key`)} |\n  ${runAsRootOn(node, store)}`];
+  },
+  installAuthority: ({ fingerprint }) => [
+    check(
+      `openssl x509 -in "$work/ca.crt" -noout -fingerprint -sha256 | grep -qF ${shellWord(fingerprint)}`,
+      'The CA of the cluster is not in the work folder. Copy it first.',
+    ),
+    `[ -e "$work/former" ] || { mkdir "$work/former" && cp -p ${pki}/etcd/ca.* "$work/former/"; }`,
+    `install -m 644 "$work/ca.crt" ${pki}/etcd/ca.crt`,
+    `[ ! -e "$work/ca.key" ] || mv -f "$work/ca.key" ${pki}/etcd/ca.key`,
+  ],
   // The keys of the CAs never change, and must not be spread.
   keepCertificates: () => [
     requireTrusted('kubeadm'),
@@ -215,7 +240,12 @@ export const kubeadm: Distribution = {
   // Its API server uses only the member of its own node.
   planRejoin: rejoin => [...rejoinWithEtcdctl(rejoin), ...stepsOn(rejoin.node, 'restartKubernetes')],
   execution: {
-    settingsPaths: `${manifests}/etcd.yaml ${stoppedManifests}/*`,
+    findStopMark: () => ({
+      path: `${stoppedManifests}/etcd.yaml`,
+      startCommand: `mv -n ${stoppedManifests}/etcd.yaml ${manifests}/`,
+    }),
+    writeJoinCommand: () =>
+      'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
     isInUsualPlace: ({ launcher }) =>
       [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`),
   },

@@ -10,6 +10,7 @@ import {
   hasTools,
   linkTools,
   requireStopped,
+  waitingSteps,
 } from '../drivers/commonDriver';
 import { checkKeyNames, controlPlaneSteps } from '../drivers/controlPlaneSteps';
 import { type Commands, check, type Driver, isSimpleFlag } from '../drivers/driver';
@@ -72,6 +73,11 @@ const unitOwner = (node: NodeSetup) => `"$(${show(node, 'User')})":`;
 const driver: Driver = {
   ...commonDriver,
   ...controlPlaneSteps,
+  ...waitingSteps(node => ({
+    identifyStart: show(node, 'InvocationID'),
+    printLog: `journalctl -u ${shellWord(node.unit)} -n 200 -o cat`,
+    hasGivenUp: `systemctl is-failed -q ${shellWord(node.unit)}`,
+  })),
   prepare: ({ node }) => [
     // Without a setting, the peer URL is at localhost.
     ...(node.peerUrl === blanks.peerUrl || hostOf(node.peerUrl) === 'localhost'
@@ -159,7 +165,18 @@ export const systemd: Distribution = {
   driver,
   planRestore: restoreEachMember,
   planRejoin: rejoinWithEtcdctl,
-  execution: { settingsPaths: '"$@"', isInUsualPlace: () => true },
+  execution: {
+    isInUsualPlace: () => true,
+    findStopMark: ({ unit }) => {
+      const path = `/etc/systemd/system/${unit}.service.d/etcdscope-stopped.conf`;
+      return {
+        path,
+        startCommand: `rm ${shellWord(path)} && systemctl daemon-reload && systemctl start --no-block ${shellWord(unit)}`,
+      };
+    },
+    writeJoinCommand: ({ name, peerUrl }) =>
+      `etcdscope member add ${shellWord(name || 'NAME')} --peer-urls ${shellWord(peerUrl)}`,
+  },
   trial: 'inTests',
   hasShell: true,
   startedBy: 'unit',

@@ -16,7 +16,12 @@ export const requireStopped = check(isStopped, 'etcd still uses its data directo
 export const createWorkFolder = '(umask 077 && mkdir -p "$work/bin")';
 
 /** Bytes. etcd allocates the current and the next file of its write-ahead log in advance, and needs room to grow. */
-const logBytes = 256 * 1024 ** 2;
+const logBytes = 192 * 1024 ** 2;
+
+/** Returns the free bytes that a member requires to start with a database of this size. */
+export function addLogSpace(databaseBytes: number): number {
+  return databaseBytes + logBytes;
+}
 
 /** Never from the PATH, where a different user can have put them. See `provideTools`. */
 export const etcdctl = '"$work"/bin/etcdctl';
@@ -49,6 +54,15 @@ function etcdctlAt(endpoints: readonly string[]): string {
 /** Returns a command that prints one number of `-w fields` for each member. */
 const pickField = (name: string) => `sed -n 's/^"${name}" : //p'`;
 
+/**
+ * Returns a command that succeeds if a member reaches a majority. `endpoint health` would also fail for an alarm. Since 3.5, etcdctl
+ * lists the members with a linearizable read.
+ */
+function hasQuorum(endpoint: string): string {
+  const client = etcdctlAt([endpoint]);
+  return `${client} member list >/dev/null && ${client} endpoint status -w fields | grep -q '^"Leader" : [1-9]'`;
+}
+
 /** Returns the command that checks which member answers. @param id In hexadecimal digits. */
 function requireMember(endpoints: readonly string[], id: string): string {
   return check(
@@ -77,9 +91,15 @@ const rowId = `"\${row%%,*}"`;
  * Repeats a change of the members until the list shows it. etcd refuses one for five seconds after a member has connected, and its
  * answer can be lost.
  */
-function changeMembers(step: Parameters<typeof findRow>[0], isDone: string, change: string, seconds: number): Commands {
+function changeMembers(
+  step: Parameters<typeof findRow>[0],
+  isDone: string,
+  change: string,
+  seconds: number,
+  watch?: string,
+): Commands {
   const attempt = [...findRow(step), `{ ${isDone} || ${etcdctlAt(step.through)} member ${change}; }`];
-  return [waitUntil(seconds, attempt.join(' &&\n  '), 'etcd has refused the change of its members.')];
+  return [waitUntil(seconds, attempt.join(' &&\n  '), 'etcd has refused the change of its members.', watch)];
 }
 
 /** Returns a command for the user's machine. ssh passes its argument to a shell, so the script is quoted twice. */
@@ -91,7 +111,7 @@ export function runAsRootOn({ host }: NodeSetup, script: string): string {
 
 /** Returns the command that checks that a file leaves etcd enough room. @param folder Quoted. */
 export function checkFreeSpace(folder: string, bytes: number): string {
-  const mebibytes = Math.ceil((bytes + logBytes) / 1024 ** 2);
+  const mebibytes = Math.ceil(addLogSpace(bytes) / 1024 ** 2);
   return `[ $(df -m --output=avail ${folder} | tail -n 1) -ge ${mebibytes} ] ||\n  fail ${folder}' requires ${mebibytes} MiB of free space.'`;
 }
 
@@ -100,6 +120,45 @@ export function checkRelease(release: string | undefined, version: string): Comm
   const minor = /^3\.(\d{1,3})$/.exec(release ?? '')?.[1];
   const installed = `"$(${version} | head -n 1 | cut -d. -f2)"`;
   return minor ? [check(`[ ${installed} -ge ${minor} ]`, `The snapshot requires etcd ${release} or newer.`)] : [];
+}
+
+/** How the starts of a member show on its node. All are commands. */
+export interface StartWatch {
+  /** Prints a word that differs for each start. */
+  readonly identifyStart: string;
+  readonly printLog: string;
+  /** Succeeds if nothing will start it again. */
+  readonly hasGivenUp: string;
+}
+
+/** The first start that is seen can be from before, and a member that joins can fail once while the others learn of it. */
+const maxStarts = 3;
+
+function watchStarts({ identifyStart, printLog, hasGivenUp }: StartWatch): string {
+  const printReason = `${printLog} | grep -E '"level":"(fatal|panic)"|panic: |not defined' | tail -n 1 | grep . || ${printLog} | tail -n 1`;
+  return `starts=$({ echo "\${starts:-}"; ${identifyStart}; } 2>/dev/null | grep . | sort -u)
+  if ${hasGivenUp} || [ "$(echo "$starts" | wc -l)" -gt ${maxStarts} ]
+  then fail "etcd ends at each start: $({ ${printReason}; } | sed -E 's/.*"msg"://; s/,"stacktrace".*//')"; fi`;
+}
+
+/** Returns the steps that wait for a member. They end early if it crashes again and again, and quote its last words. */
+export function waitingSteps(findWatch: (node: NodeSetup) => StartWatch | undefined) {
+  const watch = (node: NodeSetup) => {
+    const found = findWatch(node);
+    return found && watchStarts(found);
+  };
+  return {
+    promoteMember: step =>
+      changeMembers(step, `echo "$row" | grep -q 'false$'`, `promote ${rowId}`, patience.transfer, watch(step.node)),
+    awaitMember: ({ node, minRevision }) => [
+      waitUntil(patience.start, hasQuorum(node.endpoint), 'The member does not serve.', watch(node)),
+      `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields | ${pickField('Revision')})`,
+      check(
+        `[ "$revision" -ge ${minRevision} ]`,
+        'The member has started with different data. Check its data directory.',
+      ),
+    ],
+  } satisfies Driver;
 }
 
 export const commonDriver = {
@@ -135,7 +194,7 @@ export const commonDriver = {
         ? `[ "$(${distinct('ClusterID')} | wc -l)" = 1 ]`
         : `[ "$(${distinct('ClusterID')})" = ${BigInt(`0x${clusterId}`)} ]`;
     return [
-      check(`${etcdctlAt(through)} endpoint health`, 'Not all other members are healthy.'),
+      ...through.map(endpoint => check(hasQuorum(endpoint), 'Not all other members are healthy.')),
       `fields=$(${etcdctlAt(through)} endpoint status -w fields)`,
       `voters=$(${etcdctlAt(through)} member list | grep -cv 'true$')`,
       `count=$(${distinct('MemberID')} | wc -l)`,
@@ -147,7 +206,7 @@ export const commonDriver = {
   },
   requireDown: ({ node, clusterId }) => {
     const client = etcdctlAt([node.endpoint]);
-    const isDown = `! ${client} endpoint health >/dev/null 2>&1`;
+    const isDown = `! { ${hasQuorum(node.endpoint)}; } 2>/dev/null`;
     const isAlone =
       clusterId &&
       `${client} member list -w fields | grep -E '^"(Cluster)?ID"' | xargs | grep -qxE 'ClusterID : ${BigInt(`0x${clusterId}`)} ID : \\w+'`;
@@ -165,6 +224,16 @@ export const commonDriver = {
       ),
     ),
   ],
+  requireNoListener: ({ peerUrls }) => [
+    'command -v bash',
+    ...peerUrls.map(url =>
+      check(
+        `! timeout 4 bash -c ': </dev/tcp/"$0"/${peerPortOf(url)}' ${shellWord(hostOf(url))} 2>/dev/null`,
+        `Something listens at ${url}.`,
+      ),
+    ),
+  ],
+  checkSpace: ({ bytes }) => ['as_owner mkdir -p -m 700 "$data"', checkFreeSpace('"$data"', bytes)],
   requireNoLaterWrites: ({ node, revision }) => [
     `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields 2>/dev/null | ${pickField('Revision')})`,
     check(`[ "\${revision:-0}" -le ${revision} ]`, 'The member has writes that the plan does not know.'),
@@ -218,7 +287,6 @@ export const commonDriver = {
     const add = `add ${shellWord(step.node.name)} --learner --peer-urls=${shellWord(step.node.peerUrl)}`;
     return changeMembers(step, `echo "$row" | grep -q ', unstarted, '`, add, patience.brief);
   },
-  promoteMember: step => changeMembers(step, `echo "$row" | grep -q 'false$'`, `promote ${rowId}`, patience.transfer),
   updateMember: step => {
     const url = shellWord(step.node.peerUrl);
     return changeMembers(
@@ -234,17 +302,10 @@ export const commonDriver = {
     `${etcdctlAt(through.slice(0, 1))} compact --physical --command-timeout=10m "$revision" 2>&1 | grep -E 'compacted revision|been compacted'`,
     ...through.map(endpoint => `${etcdctlAt([endpoint])} defrag --command-timeout=10m`),
   ],
-  disarmAlarms: ({ node }) => [`${etcdctlAt([node.endpoint])} alarm disarm`],
+  disarmAlarms: ({ node, through = [node.endpoint] }) => [`${etcdctlAt(through)} alarm disarm`],
   keepCertificates: () => [],
   resumeProcess: () => ['pkill -CONT -x etcd'],
-  awaitMember: ({ node, minRevision }) => [
-    waitUntil(patience.start, `${etcdctlAt([node.endpoint])} endpoint health`, 'The member does not serve.'),
-    `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields | ${pickField('Revision')})`,
-    check(
-      `[ "$revision" -ge ${minRevision} ]`,
-      'The member has started with different data. Check its data directory.',
-    ),
-  ],
+  ...waitingSteps(() => undefined),
   proveWrites: ({ node }) => {
     const client = etcdctlAt([node.endpoint]);
     return [
@@ -255,12 +316,13 @@ export const commonDriver = {
       ),
     ];
   },
-  requireAgreement: ({ node }) => {
+  requireAgreement: ({ node, through }) => {
+    const members = through ? '' : ' --cluster';
     const ofAll = (command: string) =>
-      `fields=$(${etcdctlAt([node.endpoint])} endpoint ${command} --cluster --command-timeout=5m -w fields)`;
+      `fields=$(${etcdctlAt(through ?? [node.endpoint])} endpoint ${command}${members} --command-timeout=5m -w fields)`;
     const isSame = (name: string) => `[ "$(echo "$fields" | ${pickField(name)} | sort -u | wc -l)" = 1 ]`;
     const agree = [
-      `${etcdctlAt([node.endpoint])} endpoint health --cluster`,
+      ...(through?.map(hasQuorum) ?? [`${etcdctlAt([node.endpoint])} endpoint health --cluster`]),
       ofAll('status'),
       isSame('ClusterID'),
       `revision=$(echo "$fields" | ${pickField('Revision')} | sort -n | tail -n 1)`,

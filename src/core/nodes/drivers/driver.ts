@@ -37,9 +37,12 @@ export function check(condition: string, message: string): string {
   return `${condition} ||\n  fail ${shellWord(message)}`;
 }
 
-/** Returns a command that repeats a condition until it holds, and ends the script with a message after some seconds. */
-export function waitUntil(seconds: number, condition: string, message: string): string {
-  return `within ${seconds} && until ${condition}\n  do pause ${shellWord(message)}; done`;
+/**
+ * Returns a command that repeats a condition until it holds, and ends the script with a message after some seconds.
+ * @param watch Runs after each attempt, and can end the script early.
+ */
+export function waitUntil(seconds: number, condition: string, message: string, watch?: string): string {
+  return `within ${seconds} && until ${condition}\n  do ${watch ? `${watch}\n  ` : ''}pause ${shellWord(message)}; done`;
 }
 
 /** Returns true if a flag and its value can be put into an expression of sed as they are. */
