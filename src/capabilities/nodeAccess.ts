@@ -1,5 +1,4 @@
 import type { Diagnosis } from '../core/diagnosis/diagnose';
-import type { NodeProfile } from '../core/nodes/nodeProfile';
 import type { NodeSetup } from '../core/nodes/nodeSetup';
 import type { MachineQuestions } from '../core/repair/goneMachines';
 import type { NodeShell } from '../core/repair/nodeShell';
@@ -12,10 +11,7 @@ export interface NodeAccess extends MachineQuestions {
   readonly hosts: readonly string[];
   /** A private folder on this machine, which the front end deletes. */
   readonly folder: string;
-  /** `profiles` has the hosts that were reached. */
-  diagnose(
-    signal: AbortSignal,
-  ): Promise<{ readonly diagnosis: Diagnosis; readonly profiles: ReadonlyMap<string, NodeProfile> }>;
+  diagnose(signal: AbortSignal): Promise<Diagnosis>;
   /** @param locks True to keep other repairs off the node until the caller closes the shell. */
   openShell(host: string, locks: boolean, signal: AbortSignal): Promise<NodeShell>;
   /** Returns a path on this machine with the database and the write-ahead log of a node. It fetches them only once. */

@@ -9,7 +9,7 @@ const isTime: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\d/.test(value) && Date.parse(value) > 0;
 
 const input = inputOf({
-  all: field.flag(l10n.t('Also prints the steps that etcdscope repair can carry out.')),
+  all: field.flag(l10n.t('Also prints long steps, and those that etcdscope repair can carry out.')),
   now: field.text(
     l10n.t('The time at which certificates are judged, such as 2026-12-26T02:14:00Z. Default: now.'),
     isTime,
@@ -26,7 +26,7 @@ export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof inpu
   input,
   run: async (diagnostics, { now }, { signal }) => {
     const diagnosis = await diagnose(diagnostics, { now: now === undefined ? undefined : Date.parse(now), signal });
-    if (diagnosis.cluster.files.length === 0) {
+    if (diagnosis.cluster.files.every(({ emptyNode }) => emptyNode)) {
       // The directory of a running member was found, although it could not be read.
       const inUse = diagnosis.unread.find(({ error }) => hasCode(error, 'snapshot.changed'))?.error;
       throw (

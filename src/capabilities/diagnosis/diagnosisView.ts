@@ -155,7 +155,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
     },
     ...directorySection(cluster),
-    nodeSection(cluster),
+    nodeSection(diagnosis),
     lanes && { title: l10n.t('Timeline'), lanes },
     isSlow && costSection(cluster, l10n.t('Slowest Ranges'), run => run.ranges),
     isSlow && costSection(cluster, l10n.t('Slowest Clients'), run => run.callers),
@@ -200,7 +200,7 @@ function reasonText(error: unknown): string {
     .join(' ');
 }
 
-function planAction(plan: NonNullable<Remedy['plan']>): ReportAction<DiagnosisButton> {
+function planAction(plan: NonNullable<Remedy['plan']> | 'repair'): ReportAction<DiagnosisButton> {
   const actions: Readonly<Record<typeof plan, ReportAction<DiagnosisButton>>> = {
     members: { id: 'showDashboard', label: l10n.t('Show Members') },
     restore: { id: 'planRestore', label: l10n.t('Plan a Restore…') },
@@ -276,7 +276,7 @@ function decideVerdict(diagnosis: Diagnosis): Verdict {
 /** Says what was not seen, and is green only if that is nothing. */
 function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   const { cluster, unread, remarks } = diagnosis;
-  const { main, states, files } = cluster;
+  const { main, runStates: states, files } = cluster;
   const members = cluster.members.filter(
     ({ listed, node }) => !main || node || (listed && main.members.includes(listed)),
   );
@@ -333,7 +333,7 @@ function syncText({ files }: Cluster): string | false {
   return averages.length > 0 && l10n.t('A sync takes {0} on average.', millisecondsText(Math.max(...averages)));
 }
 
-function quorumText({ quorum, members, states, voters, main }: Cluster): string {
+function quorumText({ quorum, members, runStates: states, voters, main }: Cluster): string {
   if (quorum === 'lost') {
     return voters?.length === 1 ? l10n.t('The only member is down.') : l10n.t('There is no quorum.');
   }
@@ -414,7 +414,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     members: cluster.members.map(member => ({
       name: member.name,
       id: idOf(member),
-      state: cluster.states.get(member),
+      state: cluster.runStates.get(member),
       version: member.answer?.version ?? member.runs.at(-1)?.version,
       ...nodeData(member),
     })),

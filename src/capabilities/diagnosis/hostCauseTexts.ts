@@ -4,9 +4,10 @@ import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
 import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
-import { inferFlag } from '../../core/diagnosis/inferSetup';
+import { inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
+import { compareAuthorities } from '../../core/diagnosis/rules/stateRules';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
 import { distributionOf } from '../../core/nodes/distributions';
 import { writeCommands } from '../../core/nodes/nodeScript';
@@ -18,6 +19,7 @@ import type { CauseText, Words } from './causeText';
 import {
   changeFlags,
   moveToNewAddress,
+  namesOfMembers,
   peerAddressOf,
   reissue,
   renewCertificates,
@@ -205,7 +207,7 @@ export const hostCauseTexts = {
     commands: ['timedatectl'],
   }),
   'address-changed': ({ cluster, members, names, quoted, subject, node, each }) => {
-    const isDown = members.some(member => cluster.states.get(member) === 'down');
+    const isDown = members.some(member => cluster.runStates.get(member) === 'down');
     return {
       title:
         subject === undefined
@@ -226,14 +228,25 @@ export const hostCauseTexts = {
       plan: isDown ? undefined : 'members',
     };
   },
-  'peer-unreachable': ({ cluster, members, quoted }) => ({
-    title: l10n.t('Packets to the peer port get no answer: {0}', quoted),
-    meaning: l10n.t('A firewall or a route drops them, unless the machine is off.'),
-    remedy: l10n.t('Open the peer port between all members, in both directions. They need no restart.'),
-    commands: (members.length > 0 ? members : cluster.members)
+  'peer-unreachable': ({ cluster, members, quoted }) => {
+    const targets = members.length > 0 ? members : cluster.members;
+    const failures = cluster.failures.filter(({ to }) => targets.includes(to));
+    const callers = [...new Set(failures.map(({ from }) => from))];
+    const probes = targets
       .map(peerAddressOf)
-      .flatMap(([host, port]) => (!/^\w/.test(host) ? [] : `nc -vz -w 3 ${shellWord(host)} ${port}`)),
-  }),
+      .flatMap(([host, port]) => (!/^\w/.test(host) ? [] : `nc -vz -w 3 ${shellWord(host)} ${port}`));
+    return {
+      title: l10n.t('Packets to the peer port get no answer: {0}', quoted),
+      meaning: l10n.t(
+        'They come from {0}. A firewall or a route drops them, unless the machine is off.',
+        namesOfMembers(callers),
+      ),
+      remedy: l10n.t('Open the peer port between all members, in both directions. They need no restart.'),
+      steps: callers
+        .slice(0, 1)
+        .map(caller => ({ kind: 'inspect', node: inferSetup(cluster, caller), commands: probes })),
+    };
+  },
   'peer-name-unknown': ({ quoted }) => ({
     title: l10n.t('The name of a member cannot be resolved: {0}', quoted),
     remedy: l10n.t(
@@ -275,6 +288,31 @@ export const hostCauseTexts = {
         : []),
     ]),
   }),
+  'ca-differs': words => {
+    const { cluster, names, each } = words;
+    const { source, usual = [] } = compareAuthorities(cluster.members) ?? {};
+    const from = inferSetup(cluster, source?.member);
+    return {
+      title: l10n.t('The CA of {0} differs from that of {1}', names, namesOfMembers(usual.map(({ member }) => member))),
+      remedy: l10n.t('Copy the CA of the cluster there, issue the certificates from it, and restart etcd.'),
+      steps: each((node, member) => {
+        if (distributionOf(node).certificates !== 'oneByOne') {
+          return [];
+        }
+        return [
+          {
+            kind: 'copyAuthority',
+            node: { ...node, host: member.node?.sshHost ?? node.host },
+            from: { ...from, host: source?.member.node?.sshHost ?? from.host },
+          },
+          ...stepsOn(node, 'prepare', 'keepCertificates'),
+          { kind: 'installAuthority', node, fingerprint: source?.certificate.fingerprint256 ?? '' },
+          ...reissue(cluster, member, 'server,peer,client').filter(({ kind }) => kind === 'issueCertificate'),
+          ...stepsOn(node, 'restart', 'restartKubernetes'),
+        ];
+      }),
+    };
+  },
   'cert-missing-san': words => ({
     title: l10n.t('{0} does not name the address at which it is used', certificateText(words)),
     meaning: l10n.t(

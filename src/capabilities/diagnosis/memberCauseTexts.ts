@@ -47,6 +47,47 @@ function hasRestoredDatabase({ files }: Member): boolean {
   });
 }
 
+function describeDifferentData({ cluster, node, members, names }: Words): CauseText {
+  const voters = cluster.voters ?? cluster.members;
+  const danger = l10n.t(
+    'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
+  );
+  if (members.length > 0 && members.length * 2 < voters.length) {
+    const isAlarmed = cluster.main?.alarms.includes('CORRUPT');
+    return {
+      title: l10n.t('{0} has different data than the other members', names),
+      meaning: isAlarmed
+        ? l10n.t('The alarm CORRUPT blocks all writes.')
+        : l10n.t('Its clients can get wrong answers.'),
+      remedy: l10n.t('Replace the member. It gets a new copy of the data from the others.'),
+      steps: members.flatMap(member => {
+        const located = locateMember(cluster, member);
+        const steps = distributionOf(located.node).planRejoin({ ...located, membership: 'listed' });
+        return isAlarmed ? [...steps, ...stepsOn(located.node, 'disarmAlarms')] : steps;
+      }),
+      danger: isAlarmed ? danger : othersAreNewer(),
+      plan: 'members',
+    };
+  }
+  const hasNoMajority = members.length > 0 || cluster.voters?.length === 2;
+  return {
+    title: l10n.t('The members have different data'),
+    remedy: hasNoMajority
+      ? l10n.t(
+          'No majority agrees. Start the members that are down, or restore all from one snapshot, usually that with the highest revision.',
+        )
+      : l10n.t(
+          'Compare their hashes, replace the member that differs from the majority, then disarm the alarm. If no majority agrees, restore all from one snapshot.',
+        ),
+    steps:
+      members.length > 0
+        ? []
+        : [...withTools(node), { kind: 'compareHashes', node, through: listEndpoints(cluster, voters) }],
+    danger,
+    plan: hasNoMajority ? 'restore' : 'members',
+  };
+}
+
 const keepSnapshot = () => l10n.t('Keep the snapshot, and do not start anew with empty data directories.');
 
 export const memberCauseTexts = {
@@ -107,22 +148,26 @@ export const memberCauseTexts = {
           ...replace(words.cluster, words.members, words.causes),
         }),
   }),
-  'data-inconsistent': ({ cluster, node }) => ({
-    title: l10n.t('The members have different data'),
-    remedy:
-      cluster.voters?.length === 2
-        ? l10n.t('Two members have no majority. Restore both from one snapshot, usually that with the higher revision.')
-        : l10n.t(
-            'Compare their hashes, replace the member that differs from the majority, then disarm the alarm. If no majority agrees, restore all from one snapshot.',
-          ),
-    steps: [
-      ...withTools(node),
-      { kind: 'compareHashes', node, through: listEndpoints(cluster, cluster.voters ?? cluster.members) },
-    ],
-    danger: l10n.t(
-      'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
+  'data-inconsistent': describeDifferentData,
+  'corrupt-alarm-left': () => ({
+    title: l10n.t('The alarm CORRUPT blocks writes, although all members have the same hash now'),
+    remedy: l10n.t(
+      'If a member was replaced or restored for it, disarm it. Otherwise, save a snapshot of each member first.',
     ),
-    plan: cluster.voters?.length === 2 ? 'restore' : 'members',
+    commands: ['etcdscope disarm'],
+  }),
+  'learner-not-started': ({ names, members }) => ({
+    title: l10n.t('{0} was added as a learner, and has never started', names),
+    meaning: l10n.t('etcd permits one learner, so it blocks every join.'),
+    remedy: l10n.t('Unless its machine is joining right now, remove it.'),
+    commands: members.map(member => `etcdscope member remove ${shellWord(idOf(member) ?? '')}`),
+    plan: 'members',
+  }),
+  'node-reset': ({ names, members }) => ({
+    title: l10n.t('{0} was reset: it has no manifest or unit of etcd, but is still a member', names),
+    remedy: l10n.t('Remove its member. Then let the machine join again.'),
+    commands: members.map(member => `etcdscope member remove ${shellWord(idOf(member) ?? member.name)}`),
+    plan: 'members',
   }),
   'restore-refused': () => ({
     title: l10n.t('The restore has refused its snapshot: the digest is missing or wrong'),
@@ -224,7 +269,7 @@ export const memberCauseTexts = {
   }),
   'restored-wrong-identity': ({ cluster, members, names, subject, quoted, node }) => {
     const canUpdate =
-      subject === defaultPeerUrl && members.length === 1 && cluster.states.get(members[0] as Member) === 'serving';
+      subject === defaultPeerUrl && members.length === 1 && cluster.runStates.get(members[0] as Member) === 'serving';
     const joiners = cluster.members.filter(member => !members.includes(member) && endOf(currentRun(member)));
     const updated = {
       ...cluster,
@@ -262,7 +307,7 @@ export const memberCauseTexts = {
         : [],
       commands: canUpdate ? [] : [restorePlanCommand(node)],
       danger:
-        !canUpdate && cluster.members.some(each => cluster.states.get(each) === 'serving')
+        !canUpdate && cluster.members.some(each => cluster.runStates.get(each) === 'serving')
           ? `${l10n.t('This discards the writes since the first restore: save a snapshot of each member that runs.')} ${keepSnapshot()}`
           : keepSnapshot(),
       plan: canUpdate ? 'members' : 'restore',

@@ -60,7 +60,7 @@ export const nodeCauseTexts = {
     meaning: subject && l10n.t('There is one at {0}.', quoted),
     remedy: subject
       ? l10n.t(
-          'If a repair was interrupted, finish it. Otherwise, check the data directory, and move the manifest back.',
+          'If printed steps were interrupted, finish them. Otherwise, check the data directory, and move the manifest back.',
         )
       : l10n.t(
           'Put the manifest back from a copy, or write it with kubeadm init phase etcd local and the configuration of the cluster.',

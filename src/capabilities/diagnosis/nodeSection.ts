@@ -1,18 +1,21 @@
 /** What the members have answered, and what was found on their nodes. */
 
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/clusterPicture';
+import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Member } from '../../core/diagnosis/knownMember';
+import type { MemberState } from '../../core/health/members/memberState';
 import { distributions } from '../../core/nodes/distributions';
 import { buildTable } from '../../report/buildTable';
+import { describeMemberState } from '../../report/memberStateText';
 import { bytesText, nameText, numberText } from '../../report/messageText';
 import type { ReportSection } from '../../report/reportView';
 
-export function nodeSection({ members }: Cluster): ReportSection | false {
-  const asked = members.filter(({ node, answer, silence, refusal }) => node ?? answer ?? silence ?? refusal);
+export function nodeSection({ cluster: { members, main }, states }: Diagnosis): ReportSection | false {
+  const isAsked = ({ node, answer, silence, refusal }: Member) => node ?? answer ?? silence ?? refusal;
+  const asked = members.filter(member => isAsked(member) || (main && states.has(member)));
   const table = buildTable(asked, [
     { title: l10n.t('Member'), cell: ({ name }) => nameText(name) },
-    { title: l10n.t('State'), cell: stateText },
+    { title: l10n.t('State'), cell: member => stateText(member, states.get(member)) },
     { title: l10n.t('Cluster ID'), cell: ({ answer }) => answer?.clusterId ?? '' },
     { title: l10n.t('Revision'), cell: ({ answer }) => (answer ? numberText(answer.revision) : ''), isNumber: true },
     {
@@ -28,14 +31,16 @@ export function nodeSection({ members }: Cluster): ReportSection | false {
   return asked.length > 0 && { title: l10n.t('Members Now'), table };
 }
 
-function stateText({ answer, node, silence }: Member): string {
-  if (answer) {
-    return [answer.hasLeader ? l10n.t('has a leader') : l10n.t('no leader'), ...answer.alarms].join(', ');
+function stateText({ answer, node, silence }: Member, state: MemberState | undefined): string {
+  if (!answer && !node && silence) {
+    return l10n.t('machine unreachable');
   }
-  if (node?.isRunning === undefined) {
-    return silence ? l10n.t('machine unreachable') : l10n.t('no answer');
+  if (node?.isRunning && node.isComplete && (state?.kind === 'silent' || state?.kind === 'notAsked')) {
+    return l10n.t('running, no answer');
   }
-  return node.isRunning ? l10n.t('running, no answer') : l10n.t('not running');
+  // All members report each alarm. CORRUPT is about one of them, whose state shows it.
+  const alarms = answer?.alarms.filter(alarm => alarm !== 'CORRUPT') ?? [];
+  return [describeMemberState(state ?? { kind: 'notAsked' }), ...alarms].join(', ');
 }
 
 /** Returns the same as data. */

@@ -63,6 +63,10 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
       'A member that has started without a quorum opens that port only when it has a leader. Diagnose all members together, and check that the process is not frozen.',
     ),
   }),
+  defragmenting: ({ names }) => ({
+    title: l10n.t('{0} is defragmenting its database, and serves nothing until it has finished', names),
+    advice: l10n.t('Wait for it. A restart only makes that take longer.'),
+  }),
   'peer-port-closed': ({ names }) => ({
     title: l10n.t('{0} runs, but refuses the connections of the other members', names),
     advice: l10n.t('Compare its --listen-peer-urls with its peer URL in the member list.'),

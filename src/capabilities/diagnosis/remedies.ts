@@ -6,6 +6,7 @@ import { findRepeatedLoopback } from '../../core/base/loopback';
 import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { Finding } from '../../core/diagnosis/finding';
+import { lossesOfData } from '../../core/diagnosis/finding';
 import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
@@ -15,7 +16,6 @@ import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
 import type { Rejoin } from '../../core/nodes/planRejoin';
 import { hostOf, peerPortOf } from '../../core/nodes/urlParts';
-import { lossesOfData } from '../../core/repair/situation';
 import { firstNames, nameText, shortened } from '../../report/messageText';
 import { directoriesOf } from './directorySection';
 
@@ -30,7 +30,7 @@ export interface Remedy {
   /** What would lose data here. By default: any repair of the data, because it is intact. */
   readonly danger?: string;
   /** The plan of etcdscope that it leads to. */
-  readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace' | 'repair';
+  readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace';
 }
 
 export function namesOfMembers(members: readonly Member[]): string {
@@ -39,14 +39,14 @@ export function namesOfMembers(members: readonly Member[]): string {
 }
 
 /** Returns the members through which the cluster can be changed: those that are not known to be out. */
-export function othersOf({ members, voters, states }: Cluster, member: Member | undefined): readonly Member[] {
+export function othersOf({ members, voters, runStates }: Cluster, member: Member | undefined): readonly Member[] {
   const all = (voters ?? members).filter(each => each !== member);
-  const serving = all.filter(each => states.get(each) === 'serving');
+  const serving = all.filter(each => runStates.get(each) === 'serving');
   const listed = member ? initialClusterOf(member).filter(([name]) => name !== member.name) : [];
   const named = listed.map(
     ([name, listedUrl]): Member => ({ name, listedUrl, isNamed: true, ids: new Set(), runs: [], files: [] }),
   );
-  return [serving, all.filter(each => states.get(each) !== 'down'), named].find(list => list.length > 0) ?? [];
+  return [serving, all.filter(each => runStates.get(each) !== 'down'), named].find(list => list.length > 0) ?? [];
 }
 
 /** Returns the client URLs of some members. */
@@ -57,7 +57,7 @@ export function listEndpoints(cluster: Cluster, members: readonly Member[]): rea
 
 /** Returns a member as the others know it, and the way to them. */
 export function locateMember(cluster: Cluster, member: Member): Omit<Rejoin, 'membership'> {
-  const state = cluster.states.get(member);
+  const state = cluster.runStates.get(member);
   const listed = (cluster.voters ?? cluster.members).filter(each => each !== member && peerUrlOf(each));
   // etcd compares only the URLs, so any name will do for the others.
   const others =
@@ -138,7 +138,7 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
   const [member] = members;
   const node = inferSetup(cluster, member);
   const alone = member && isAlone(cluster, member);
-  const { voters = [], states, quorum } = cluster;
+  const { voters = [], runStates, quorum } = cluster;
   const intact = voters.filter(
     each => !causes.some(cause => lossesOfData.includes(cause.id) && cause.members.includes(each)),
   );
@@ -154,7 +154,7 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
       ),
       lost: l10n.t(
         'FIRST bring back {0}, whose data shows no fault. With a quorum, replace this member.',
-        namesOfMembers(intact.filter(each => states.get(each) === 'down')),
+        namesOfMembers(intact.filter(each => runStates.get(each) === 'down')),
       ),
     };
     return {
@@ -204,7 +204,7 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
 
 /** Returns the step that gives the others the peer URL of a node. */
 export function updatePeerUrl(cluster: Cluster, member: Member, node: NodeSetup): NodeStep {
-  const others = othersOf(cluster, member).filter(each => cluster.states.get(each) !== 'down');
+  const others = othersOf(cluster, member).filter(each => cluster.runStates.get(each) !== 'down');
   const { id, listedUrl = peerUrlOf(member) } = locateMember(cluster, member);
   return {
     kind: 'updateMember',

@@ -17,8 +17,8 @@ export interface Failure {
   readonly signal: Signal;
 }
 
-/** `starting`: its log ends before it has a leader or misses one. */
-export type MemberState = 'serving' | 'leaderless' | 'starting' | 'down' | 'unknown';
+/** Whether the process of a member runs, for the rules. `starting`: its log ends before it has a leader or misses one. */
+export type RunState = 'serving' | 'leaderless' | 'starting' | 'down' | 'unknown';
 
 export interface Cluster {
   readonly members: readonly Member[];
@@ -36,7 +36,7 @@ export interface Cluster {
   readonly main: LiveAnswer | undefined;
   /** Undefined if no member list is known. */
   readonly voters: readonly Member[] | undefined;
-  readonly states: ReadonlyMap<Member, MemberState>;
+  readonly runStates: ReadonlyMap<Member, RunState>;
   readonly quorum: 'kept' | 'lost' | 'unknown';
 }
 
@@ -68,7 +68,7 @@ export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
   const main = chooseMainAnswer(files.flatMap(({ inquiry }) => inquiry?.answer ?? []));
   const members = findMembers(files, main);
   const failures = members.flatMap(member => failuresOf(member, members));
-  const states = new Map(
+  const runStates = new Map(
     members.map(member => [
       member,
       stateNow(member, failures) ?? stateInFiles(member) ?? stateInLogs(member, failures),
@@ -80,7 +80,7 @@ export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
   const judged = judgeReports(
     files,
     members,
-    members.filter(member => states.get(member) === 'serving'),
+    members.filter(member => runStates.get(member) === 'serving'),
   );
   const reports = judged.filter(({ isCurrent }) => isCurrent);
   return {
@@ -94,17 +94,17 @@ export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
     pastReports: judged.filter(({ isCurrent }) => !isCurrent),
     main,
     voters,
-    states,
-    quorum: judgeQuorum({ main, voters, states }),
+    runStates,
+    quorum: judgeQuorum({ main, voters, runStates }),
   };
 }
 
-function judgeQuorum({ main, voters, states }: Pick<Cluster, 'main' | 'voters' | 'states'>): Cluster['quorum'] {
+function judgeQuorum({ main, voters, runStates }: Pick<Cluster, 'main' | 'voters' | 'runStates'>): Cluster['quorum'] {
   if (main?.hasLeader) {
     return 'kept';
   }
-  const count = (state: MemberState, members: Iterable<Member> = states.keys()) =>
-    [...members].filter(member => states.get(member) === state).length;
+  const count = (state: RunState, members: Iterable<Member> = runStates.keys()) =>
+    [...members].filter(member => runStates.get(member) === state).length;
   if (voters !== undefined && count('down', voters) >= voters.length / 2) {
     return 'lost';
   }
@@ -115,7 +115,7 @@ function judgeQuorum({ main, voters, states }: Pick<Cluster, 'main' | 'voters' |
 }
 
 /** Returns the state by the answer of a member and the probe of its node; undefined if they do not show it. */
-function stateNow(member: Member, failures: readonly Failure[]): MemberState | undefined {
+function stateNow(member: Member, failures: readonly Failure[]): RunState | undefined {
   const { answer, refusal, silence, node } = member;
   if (answer) {
     return answer.hasLeader ? 'serving' : 'leaderless';
@@ -142,7 +142,7 @@ export function isUnresponsive({ refusal, node }: Member): boolean {
   return isSilent && node?.flags.size !== 0;
 }
 
-function stateInFiles({ files, runs }: Member): MemberState | undefined {
+function stateInFiles({ files, runs }: Member): RunState | undefined {
   const directories = files.flatMap(({ directory }) => directory ?? []);
   // A member that was replaced runs beside its old directory.
   if (
@@ -206,7 +206,7 @@ export function isCalledBy({ from, signal: { peer, last } }: Failure): boolean {
   return called !== undefined && isSinceBreak && last.time - called.time > proberInterval;
 }
 
-function stateInLogs(member: Member, failures: readonly Failure[]): MemberState {
+function stateInLogs(member: Member, failures: readonly Failure[]): RunState {
   const run = currentRun(member);
   const ports = member.files.flatMap(({ port }) => port ?? []);
   const gone = failures.filter(

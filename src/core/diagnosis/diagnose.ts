@@ -1,14 +1,18 @@
 /** Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a table in `logs`. */
 
 import { groupBy } from '../base/collections';
+import type { MemberState } from '../health/members/memberState';
 import { credentialsIn } from '../kubernetes/secrets/credentials';
+import type { NodeProfile } from '../nodes/nodeProfile';
 import { type Cluster, clusterOf } from './clusterPicture';
 import type { Evidence } from './evidence';
 import { certain, type Finding, type RemarkId, type Rule, type SymptomId } from './finding';
+import type { Member } from './knownMember';
 import { signalsOf } from './logs/run';
+import { decideStates } from './memberStates';
 import { type DiagnosticFile, readDiagnostics, type UnreadFile } from './readDiagnostics';
 import {
-  answeredAlarms,
+  answeredSpaceAlarm,
   answersForOtherCluster,
   neverStarted,
   silentMachines,
@@ -41,10 +45,13 @@ import { checkAgainstAnswers, isCoveredBy } from './rules/overruling';
 import { findPastTrouble } from './rules/pastRules';
 import { programCause } from './rules/programRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
+import { differentAuthority, differentData, resetNode, unlistedNode } from './rules/stateRules';
 import { apiServerMismatch, podMismatch, processState } from './rules/staticPodRules';
 
 export interface Diagnosis {
   readonly cluster: Cluster;
+  /** Of the members that the cluster has now, and of those whose nodes were probed. */
+  readonly states: ReadonlyMap<Member, MemberState>;
   /** Only first causes, the gravest first. */
   readonly causes: readonly Finding[];
   readonly symptoms: readonly Finding<SymptomId>[];
@@ -56,6 +63,7 @@ export interface Diagnosis {
 
 /** What members answer and what their nodes have now. In both lists, a cause comes before those that can be its consequences. */
 const presentRules: readonly Rule[] = [
+  resetNode,
   duplicateManifest,
   invalidManifest,
   missingManifest,
@@ -64,11 +72,13 @@ const presentRules: readonly Rule[] = [
   lostAddress,
   silentMachines,
   neverStarted,
+  differentAuthority,
   nodeCertificates,
   podMismatch,
   processState,
   apiServerMismatch,
-  answeredAlarms,
+  differentData,
+  answeredSpaceAlarm,
 ];
 
 /** What logs and copies of files show. The answers of the members overrule it. */
@@ -80,6 +90,7 @@ const recordedRules: readonly Rule[] = [
   damagedDirectory,
   faultInFiles,
   removedPeer,
+  unlistedNode,
   clusterIdMismatch,
   startedEmptyByLog,
   listedAddressDiffers,
@@ -140,6 +151,7 @@ export async function diagnose(
   const isDisturbed = causes.some(({ members }) => members.length > 0) || cluster.failures.length > 0;
   return {
     cluster,
+    states: decideStates(cluster, causes),
     causes: merged(causes),
     symptoms: merged(unexplained),
     remarks: merged([
@@ -213,4 +225,9 @@ function withoutCredentials(line: Evidence): Evidence {
     ...line,
     text: text.length > maxText ? `${text.slice(0, maxText / 2)} … ${text.slice(-maxText / 2)}` : text,
   };
+}
+
+/** Returns the machines that were probed, in the order of the user, also those without a member. */
+export function listProfiles({ cluster }: Diagnosis): readonly NodeProfile[] {
+  return cluster.files.flatMap(({ node, emptyNode }) => node ?? emptyNode ?? []);
 }

@@ -1,5 +1,6 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
+import { isLoopback } from '../base/loopback';
 import { addressOf, hostOf } from '../nodes/urlParts';
 import type { SnapshotMember } from '../snapshot/survey/fileFacts';
 import { findNodeFolder, folderOf } from './bundleLayouts';
@@ -19,7 +20,7 @@ export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undef
   for (const { run, name } of runs.filter(each => each.name !== undefined)) {
     roll.addRun(roll.onNode(run.file) ?? roll.named(name ?? ''), run);
   }
-  const rest = files.filter(file => !file.inquiry && !file.silence && !roll.addNamedFile(file));
+  const rest = files.filter(file => !file.inquiry && !file.silence && !file.emptyNode && !roll.addNamedFile(file));
   for (const row of files.flatMap(({ output }) => output?.members ?? [])) {
     roll.addRow(row);
   }
@@ -57,6 +58,7 @@ export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undef
   // The current list replaces what logs and pastes say.
   roll.addCurrentList(main);
   roll.addUnanswered(files);
+  roll.addEmptyNodes(files);
   return roll.members;
 }
 
@@ -188,6 +190,19 @@ class Roll {
     for (const silence of unplaced) {
       const member = missing.length === unplaced.length ? missing[unplaced.indexOf(silence)] : undefined;
       (member ?? this.named(silence.file, false)).silence = silence;
+    }
+  }
+
+  addEmptyNodes(files: readonly ReadFile[]): void {
+    for (const { name: folder, emptyNode } of files) {
+      const isOwner = (member: Member) => {
+        const host = hostOf(peerUrlOf(member));
+        return member.name === emptyNode?.hostname || (!isLoopback(host) && emptyNode?.addresses.includes(host));
+      };
+      const member = onlyOne(this.members.filter(each => !each.node && isOwner(each)));
+      if (member && emptyNode) {
+        member.emptyNode = { ...emptyNode, folder };
+      }
     }
   }
 

@@ -14,6 +14,10 @@ export type CauseId =
   | 'restored-alone'
   | 'restored-wrong-identity'
   | 'learner-not-promoted'
+  | 'learner-not-started'
+  | 'node-reset'
+  | 'ca-differs'
+  | 'corrupt-alarm-left'
   | 'peer-unreachable'
   | 'peer-name-unknown'
   | 'scheme-mismatch'
@@ -55,6 +59,7 @@ export type SymptomId =
   | 'slow'
   | 'start-unfinished'
   | 'no-answer'
+  | 'defragmenting'
   | 'peer-port-closed'
   | 'host-silent'
   | 'other-cluster'
@@ -143,6 +148,7 @@ const harmless: readonly CauseId[] = [
   'expensive-reads',
   'quota-exceeded',
   'alarm-not-disarmed',
+  'corrupt-alarm-left',
   'learner-not-promoted',
   'clock-skew',
   'request-refused',
@@ -151,4 +157,23 @@ const harmless: readonly CauseId[] = [
 /** Returns true if one of the causes explains why a member is down or cut off. Without a member: why any is. */
 export function isExplained(causes: readonly Finding[], member?: Member): boolean {
   return causes.some(({ id, members }) => !harmless.includes(id) && (!member || members.includes(member)));
+}
+
+/** The causes after which a member needs a new copy of the data. */
+export const lossesOfData: readonly CauseId[] = [
+  'already-bootstrapped',
+  'raft-log-lost',
+  'db-damaged',
+  'wal-damaged',
+  'db-not-recoverable',
+];
+
+/** The causes with which etcd would not start or not be reached, whatever its data. */
+const obstacles =
+  /^(?:manifest-(?:duplicate|invalid)|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
+
+/** @param exception Causes that do not count. */
+export function hasObstacle(causes: readonly Finding[], member: Member, exception?: RegExp): boolean {
+  const isObstacle = (id: CauseId) => obstacles.test(id) || (id === 'address-changed' && !member.answer);
+  return causes.some(({ id, members }) => members.includes(member) && isObstacle(id) && !exception?.test(id));
 }

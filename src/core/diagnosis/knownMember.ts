@@ -26,6 +26,8 @@ export interface Member {
   listed?: ListedMember;
   /** `folder` is the start of the names of its files. */
   node?: NodeProfile & { readonly folder: string };
+  /** A machine with its name or address that has no trace of etcd. */
+  emptyNode?: NodeProfile & { readonly folder: string };
   answer?: LiveAnswer;
   /** Why it did not answer, if it was asked. */
   refusal?: Inquiry;

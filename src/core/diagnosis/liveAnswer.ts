@@ -4,6 +4,7 @@ import { bytesFromText } from '../base/bytes';
 import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
+import { type HashFacts, settleAsFact } from '../health/healthFacts';
 import { statusAlarms } from '../health/members/statusAlarms';
 import { type Evidence, factIn } from './evidence';
 import type { ListedMember } from './files/pastedOutput';
@@ -13,10 +14,16 @@ export interface LiveAnswer {
   /** In hexadecimal, as in the logs. */
   readonly id: string;
   readonly clusterId: string;
+  /** False also if it names a leader, but gets no answer to a linearizable read, as in a one-way partition. */
   readonly hasLeader: boolean;
   readonly revision: bigint;
   readonly version: string;
   readonly alarms: readonly string[];
+  /** The members that an alarm CORRUPT names. */
+  readonly corruptedIds: readonly string[];
+  /** Both are set if it was compared with other members. See `ComparedData`. */
+  readonly hash?: HashFacts | undefined;
+  readonly isBehind?: boolean | undefined;
   readonly databaseBytes: number;
   /** Since etcd 3.6. */
   readonly quotaBytes: number | undefined;
@@ -32,10 +39,12 @@ export interface Inquiry {
   readonly answer?: LiveAnswer;
   /** Why there is no answer. */
   readonly error?: EtcdscopeError;
+  /** True if that is the reason. */
+  readonly isDefragmenting?: boolean;
 }
 
 /**
- * Sends only requests that a member answers without a quorum, and that write nothing.
+ * Sends only requests that write nothing. A member without a quorum answers too.
  * @param store Has one endpoint.
  * @param name For the evidence.
  * @param keyPrefix See `Distribution`.
@@ -62,23 +71,27 @@ export async function readLiveAnswer(
     Promise.all(requests.map(request => store.range(request, options))).catch(error => throwIfUnexpected(error)),
   ]);
   const { memberId, clusterId, revision } = status.header;
-  const alarms = [...new Set(statusAlarms(status).map(({ type }) => type))];
+  const raised = statusAlarms(status);
+  const alarms = [...new Set(raised.map(({ type }) => type))];
+  const isCutOff = status.leader !== 0n && !status.isLearner && !(await servesReads(store, options));
   const leader = members?.find(({ id }) => id === status.leader)?.name ?? status.leader.toString(16);
   const facts = [
     `cluster=${clusterId.toString(16)}`,
     ...(members ? [`members=${members.map(member => member.name || '?').sort()}`] : []),
     `leader=${status.leader === 0n ? 'none' : leader}`,
+    isCutOff ? 'linearizable-read=timeout' : '',
     `revision=${revision}`,
     ...(alarms.length > 0 ? [`alarms=${alarms}`, `dbSize=${status.databaseSize}`] : []),
   ];
-  const evidence = factIn(name, facts.join(' '));
+  const evidence = factIn(name, facts.filter(Boolean).join(' '));
   return {
     id: memberId.toString(16),
     clusterId: clusterId.toString(16),
-    hasLeader: status.leader !== 0n,
+    hasLeader: status.leader !== 0n && !isCutOff,
     revision,
     version: status.version,
     alarms,
+    corruptedIds: raised.filter(({ type }) => type === 'CORRUPT').map(alarm => alarm.memberId.toString(16)),
     databaseBytes: Number(status.databaseSize),
     quotaBytes: Number(status.databaseQuota) > 0 ? Number(status.databaseQuota) : undefined,
     members: (members ?? []).map(({ id, peerUrls: [peerUrl = ''], clientUrls: [clientUrl = ''], ...rest }) => ({
@@ -91,6 +104,20 @@ export async function readLiveAnswer(
     lacksKubernetes: prefixes.length > 0 && keys?.every(each => each.count === 0) === true,
     evidence,
   };
+}
+
+/** Milliseconds. */
+const maxReadTime = 4000;
+
+/** A refusal, such as for a permission or an alarm, says nothing against a member. */
+async function servesReads({ memberAccess }: EtcdReader, { signal }: CallOptions): Promise<boolean> {
+  const request = { key: bytesFromText('health'), isSerializable: false };
+  const reading = memberAccess.look(memberAccess.endpoints[0] ?? '', request, {
+    timeoutMilliseconds: maxReadTime,
+    signal,
+  });
+  const { problem } = await settleAsFact(reading);
+  return problem?.code !== 'call.timeout' && problem?.code !== 'cluster.noLeader';
 }
 
 /** An API server fills an empty etcd with its roles within seconds, so the revision alone does not show this. */

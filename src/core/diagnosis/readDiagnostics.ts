@@ -28,6 +28,8 @@ export type DiagnosticFile = { readonly name: string } & (
   | { readonly kind: 'port'; readonly answer: PortAnswer }
   /** The names of all files of the node begin with its `name`, which ends with a slash. */
   | { readonly kind: 'node'; readonly profile: NodeProfile }
+  /** A machine without a trace of a member. */
+  | { readonly kind: 'emptyNode'; readonly profile: NodeProfile }
   | { readonly kind: 'inquiry'; readonly inquiry: Inquiry }
   /** A machine from which ssh got no packet. */
   | { readonly kind: 'silentHost'; readonly message: string }
@@ -55,6 +57,7 @@ export interface ReadFile {
   readonly directory?: DataDirectory;
   readonly port?: PortAnswer;
   readonly node?: NodeProfile;
+  readonly emptyNode?: NodeProfile;
   readonly inquiry?: Inquiry;
   readonly silence?: Evidence;
 }
@@ -139,6 +142,8 @@ async function readFile(
       return [{ ...empty, port: file.answer }];
     case 'node':
       return [{ ...empty, node: file.profile }];
+    case 'emptyNode':
+      return [{ ...empty, emptyNode: file.profile }];
     case 'inquiry':
       return [{ ...empty, inquiry: file.inquiry }];
     case 'silentHost':

@@ -7,7 +7,6 @@ import { parseInitialCluster } from '../../core/diagnosis/knownMember';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import { parseEndpoints } from '../../core/etcd/endpoint';
-import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { advertisedAddress } from '../../core/etcd/members/advertisedAddress';
 import type { TlsOptions } from '../../core/etcd/tlsMaterial';
 import { distributions } from '../../core/nodes/distributions';
@@ -17,6 +16,7 @@ import type { ProbeOptions } from '../nodes/runProbe';
 import { readPemFile } from '../readPemFile';
 import { readOnHost } from '../tunnels/nodeFinder';
 import { tunnelsOf } from '../tunnels/openRemote';
+import { type AnsweringMember, compareMembers } from './compareMembers';
 
 /** What the user has given to sign in with. The files are on this machine. */
 export interface Login extends Pick<ConnectionConfiguration, 'tls' | 'username'> {
@@ -50,9 +50,35 @@ const maxFurtherMembers = 8;
  * @throws EtcdscopeError `cancelled`.
  */
 export async function askMembers(routes: readonly MemberRoute[], options: AskOptions): Promise<readonly InquiryFile[]> {
+  const session: Session = { closers: [], answering: [] };
+  try {
+    const files = await askEach(routes, session, options);
+    const compared = await compareMembers(session.answering, options.signal);
+    return files.map(file => {
+      const answer = file.inquiry.answer && compared.get(file.inquiry.answer);
+      return answer ? { ...file, inquiry: { ...file.inquiry, answer } } : file;
+    });
+  } finally {
+    for (const closer of session.closers.toReversed()) {
+      closer.close();
+    }
+  }
+}
+
+/** The connections stay open until the members are compared. */
+interface Session {
+  readonly closers: { close(): unknown }[];
+  readonly answering: AnsweringMember[];
+}
+
+async function askEach(
+  routes: readonly MemberRoute[],
+  session: Session,
+  options: AskOptions,
+): Promise<readonly InquiryFile[]> {
   const credentials = new Map<NodeProfile | undefined, Promise<TlsOptions>>();
   const ask = (route: MemberRoute) =>
-    inquire(route, () => getOrCreate(credentials, route.profile, () => readTls(route, options)), options);
+    inquire(route, () => getOrCreate(credentials, route.profile, () => readTls(route, options)), session, options);
   const further = new Map<string, MemberRoute>();
   const covered = new Set(routes.map(({ profile }) => profile?.flags.get('name')));
   const files: InquiryFile[] = [];
@@ -98,32 +124,31 @@ function listPeers(
 async function inquire(
   { name, endpoint, host, profile }: MemberRoute,
   readCredentials: () => Promise<TlsOptions>,
+  { closers, answering }: Session,
   { programs, signal, login: { username, password = '' } = {} }: AskOptions,
 ): Promise<InquiryFile> {
   const { openEtcd } = await import('../../core/etcd');
   const transport = tunnelsOf({ endpoints: [], ssh: host }, programs);
   const distribution = profile?.distribution && distributions[profile.distribution];
-  let store: EtcdStore | undefined;
+  if (transport) {
+    closers.push(transport);
+  }
   try {
     const tls = endpoint.startsWith('https:') ? await readCredentials() : undefined;
     // Only the CA of the cluster proves that an address which the user has not typed belongs to it.
     const maySignIn = username && password && (tls?.ca || !profile);
     const auth = maySignIn ? { username, password } : undefined;
-    store = await openEtcd({ endpoints: [endpoint], tls, auth, transport, timeouts, readOnly: true, signal });
+    const store = await openEtcd({ endpoints: [endpoint], tls, auth, transport, timeouts, readOnly: true, signal });
+    closers.push(store);
     const keyPrefix = profile?.servesKubernetes ? distribution?.keyPrefix : undefined;
-    return {
-      name,
-      kind: 'inquiry',
-      inquiry: { endpoint, answer: await readLiveAnswer(store, name, keyPrefix, { signal }) },
-    };
+    const answer = await readLiveAnswer(store, name, keyPrefix, { signal });
+    answering.push({ store, answer });
+    return { name, kind: 'inquiry', inquiry: { endpoint, answer } };
   } catch (error) {
     if (!isEtcdscopeError(error) || signal.aborted) {
       throw error;
     }
     return { name, kind: 'inquiry', inquiry: { endpoint, error } };
-  } finally {
-    store?.close();
-    transport?.close();
   }
 }
 

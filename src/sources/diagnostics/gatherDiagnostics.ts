@@ -6,7 +6,7 @@ import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/programs';
 import { askMembers, type Login, type MemberRoute } from './askMembers';
 import { type LocalOptions, pathDiagnostics, textFile } from './localDiagnostics';
-import { nodeDiagnostics, type ProfileListener } from './nodeDiagnostics';
+import { nodeDiagnostics } from './nodeDiagnostics';
 import { endpointDiagnostics, podDiagnostics } from './remoteDiagnostics';
 
 /** Where the diagnostic data is. Any combination is possible. */
@@ -51,7 +51,7 @@ export function sourcesOfConnection({
  */
 export async function* gatherDiagnostics(
   { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [] }: DiagnosticsSources,
-  { programs = {}, onProfile, ...options }: LocalOptions & ProfileListener & { readonly programs?: ProgramTools },
+  { programs = {}, ...options }: LocalOptions & { readonly programs?: ProgramTools },
 ): AsyncGenerator<DiagnosticFile, void> {
   const { signal } = options;
   for (const path of paths) {
@@ -64,7 +64,7 @@ export async function* gatherDiagnostics(
   const remote = [
     ...[...new Set(hosts), ...(isOnNode ? [undefined] : [])].map(host => ({
       name: host ?? hostname(),
-      fetch: () => nodeDiagnostics(host, routes, { programs, signal, onProfile }),
+      fetch: () => nodeDiagnostics(host, routes, { programs, signal }),
     })),
     ...(pods ? [{ name: pods.context, fetch: () => podDiagnostics(pods, programs, signal) }] : []),
   ];

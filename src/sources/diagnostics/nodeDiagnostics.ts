@@ -1,7 +1,7 @@
 /** What the probe of a node gives to a diagnosis. */
 
 import { EtcdscopeError } from '../../core/base/errors';
-import { hasMember, type NodeProfile } from '../../core/nodes/nodeProfile';
+import { hasMember } from '../../core/nodes/nodeProfile';
 import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { programError } from '../tunnels/programs';
@@ -9,11 +9,6 @@ import { sshSilence } from '../tunnels/ssh';
 import type { MemberRoute } from './askMembers';
 import { isDataDirectory } from './localDiagnostics';
 import type { Fetched } from './remoteDiagnostics';
-
-export interface ProfileListener {
-  /** Called for each machine that was probed, also if it has no member. */
-  readonly onProfile?: ((profile: NodeProfile) => void) | undefined;
-}
 
 /**
  * @param host For ssh; undefined for this machine.
@@ -23,7 +18,7 @@ export interface ProfileListener {
 export async function* nodeDiagnostics(
   host: string | undefined,
   routes: MemberRoute[],
-  { programs, signal, onProfile }: ProbeOptions & ProfileListener,
+  { programs, signal }: ProbeOptions,
 ): AsyncGenerator<Fetched, void> {
   const given = host?.replace(/^.*@/, '');
   let message: string | undefined;
@@ -43,11 +38,12 @@ export async function* nodeDiagnostics(
   }
   const { profile: probed, texts } = readProfile(output);
   const profile = { ...probed, sshHost: host };
-  onProfile?.(profile);
   const name = given ?? profile.hostname;
   if (hasMember(profile)) {
     yield { name: `${name}/`, kind: 'node', profile };
     routes.push({ name: `${name}/status`, endpoint: profile.endpoint, host, profile });
+  } else {
+    yield { name: `${name}/`, kind: 'emptyNode', profile };
   }
   yield* texts.map(({ path, text }) => ({ name: name + path, text }));
   const path = `${profile.dataDirectory}/member`;

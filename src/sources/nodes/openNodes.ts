@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { NodeAccess } from '../../capabilities/nodeAccess';
 import { getOrCreate } from '../../core/base/collections';
-import { diagnose } from '../../core/diagnosis/diagnose';
+import { diagnose, listProfiles } from '../../core/diagnosis/diagnose';
 import type { NodeProfile } from '../../core/nodes/nodeProfile';
 import { type ConnectionConfiguration, toSshField } from '../../report/connectionConfiguration';
 import type { Login } from '../diagnostics/askMembers';
@@ -39,6 +39,7 @@ export async function openNodes({
   const folder = await temporaryFolder();
   const clusters: { close(): unknown }[] = [];
   const copies = new Map<string, Promise<string>>();
+  let copyCount = 0;
   const profiles = new Map<string, NodeProfile>();
   const sshHost = (host: string) => (isOnNode ? undefined : host);
   /** As in a diagnosis, a password goes only to members that a CA verifies. */
@@ -51,12 +52,17 @@ export async function openNodes({
     withSurvivingFiles,
     openSnapshot: (path, signal) => openFileSource(path, { signal }),
     diagnose: async signal => {
-      const onProfile = (profile: NodeProfile) => profiles.set(profile.sshHost ?? ownName, profile);
       const files = gatherDiagnostics(
         { hosts, isOnNode, login: { ...login, usesMemberKey: true } },
-        { programs, signal, onProfile },
+        { programs, signal },
       );
-      return { diagnosis: await diagnose(files, { signal }), profiles };
+      const diagnosis = await diagnose(files, { signal });
+      for (const profile of listProfiles(diagnosis)) {
+        profiles.set(profile.sshHost ?? ownName, profile);
+      }
+      // The members can have written since.
+      copies.clear();
+      return diagnosis;
     },
     diagnoseCopy: (path, signal) => diagnose(gatherDiagnostics({ paths: [path] }, { signal }), { signal }),
     openShell: (host, locks, signal) =>
@@ -68,7 +74,7 @@ export async function openNodes({
       }),
     copyData: ({ host, dataDirectory }, signal) =>
       getOrCreate(copies, host, async () => {
-        const path = join(folder.path, `member-${copies.size}.tar.gz`);
+        const path = join(folder.path, `member-${copyCount++}.tar.gz`);
         return isOnNode ? dataDirectory : fetchLog(host, path, programs, signal, dataDirectory).then(() => path);
       }),
     askSsh: (host, signal) => askSsh(host, programs, signal),

@@ -1,6 +1,6 @@
 /** Collects the facts for a repair. Nothing here changes a node. */
 
-import type { Diagnosis } from '../../../core/diagnosis/diagnose';
+import { type Diagnosis, listProfiles } from '../../../core/diagnosis/diagnose';
 import type { Finding } from '../../../core/diagnosis/finding';
 import type { Peer } from '../../../core/nodes/nodeSetup';
 import { askGoneMachine, type MachineAnswer } from '../../../core/repair/goneMachines';
@@ -36,7 +36,9 @@ export async function withSurvey<T>(
   signal: AbortSignal,
   use: (survey: Survey) => Promise<T>,
 ): Promise<T> {
-  const { diagnosis, profiles } = await access.diagnose(signal);
+  const diagnosis = await access.diagnose(signal);
+  const probed = listProfiles(diagnosis).filter(({ isComplete }) => isComplete);
+  const profiles = new Map(probed.map(profile => [profile.sshHost ?? profile.hostname, profile]));
   const shells = new Map<string, NodeShell>();
   try {
     // One at a time, because ssh can ask for a password.

@@ -6,6 +6,7 @@ import { certain, isExplained, likely, type Rule } from '../finding';
 import { flagOf, type Member } from '../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../liveAnswer';
 import { endOf, lastOf } from '../logs/run';
+import { isSeparate } from '../membership';
 import { defaultQuota, maxShareWithRoom } from './loadRules';
 import { restoreOf } from './membershipRules';
 import { findUnusedDatabases } from './startRules';
@@ -57,10 +58,7 @@ export const startedEmptyByLog: Rule = ({ members }, earlier) =>
 /** Returns true for a member that the cluster lists, but that answers for a different one. */
 function isOutsider(main: LiveAnswer | undefined, { answer, listed }: Member): boolean {
   return (
-    answer !== undefined &&
-    listed !== undefined &&
-    main?.members.includes(listed) === true &&
-    answer.clusterId !== main.clusterId
+    answer !== undefined && listed !== undefined && main?.members.includes(listed) === true && isSeparate(answer, main)
   );
 }
 
@@ -77,8 +75,8 @@ export const answersForOtherCluster: Rule = ({ members, main }, earlier) =>
     });
 
 /** Members whose machines answer neither ssh nor the other members. */
-export const silentMachines: Rule = ({ voters = [], states, quorum, main }) => {
-  const silent = voters.filter(member => member.silence && states.get(member) === 'down');
+export const silentMachines: Rule = ({ voters = [], runStates, quorum, main }) => {
+  const silent = voters.filter(member => member.silence && runStates.get(member) === 'down');
   const lines = [...silent.map(({ silence }) => silence), main?.evidence];
   if (silent.length === 0) {
     return [];
@@ -88,15 +86,20 @@ export const silentMachines: Rule = ({ voters = [], states, quorum, main }) => {
 };
 
 /** A member gets its name in the list when it first starts. If its node or its log is given, they have the reason. */
-export const neverStarted: Rule = ({ voters = [], main }) =>
-  voters
-    .filter(({ listed, node, runs, answer }) => main && listed?.name === '' && !node && !answer && runs.length === 0)
-    .map(member => certain('added-member-not-started', [member], [main?.evidence]));
+export const neverStarted: Rule = ({ members, main }) =>
+  members
+    .filter(({ listed }) => listed?.name === '' && main?.members.includes(listed))
+    .filter(({ node, answer, runs }) => !node && !answer && runs.length === 0)
+    .map(member =>
+      certain(
+        member.listed?.isLearner ? 'learner-not-started' : 'added-member-not-started',
+        [member],
+        [main?.evidence],
+      ),
+    );
 
-export const answeredAlarms: Rule = ({ members }) => {
-  const linesAbout = (alarm: string) =>
-    members.flatMap(({ answer }) => (answer?.alarms.includes(alarm) ? answer.evidence : []));
-  const [corrupt, full] = [linesAbout('CORRUPT'), linesAbout('NOSPACE')];
+export const answeredSpaceAlarm: Rule = ({ members }) => {
+  const full = members.flatMap(({ answer }) => (answer?.alarms.includes('NOSPACE') ? answer.evidence : []));
   const hasRoom = (member: Member) => {
     // k0s writes the flags of etcd to no file.
     const flag = flagOf(member, 'quota-backend-bytes') ?? member.node?.processFlags?.get('quota-backend-bytes');
@@ -105,8 +108,5 @@ export const answeredAlarms: Rule = ({ members }) => {
     return member.answer && quota && member.answer.databaseBytes / quota < maxShareWithRoom;
   };
   const isCured = members.filter(({ answer, listed }) => answer ?? listed).every(hasRoom);
-  return [
-    ...(corrupt.length > 0 ? [certain('data-inconsistent', [], corrupt)] : []),
-    ...(full.length > 0 ? [certain(isCured ? 'alarm-not-disarmed' : 'quota-exceeded', [], full)] : []),
-  ];
+  return full.length > 0 ? [certain(isCured ? 'alarm-not-disarmed' : 'quota-exceeded', [], full)] : [];
 };

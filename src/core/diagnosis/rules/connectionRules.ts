@@ -291,7 +291,7 @@ function findAdvertisedUrls(member: Member, role: FoundCertificate['role']): str
 }
 
 export const unreachablePeers: Rule = (cluster, earlier) => {
-  const { failures, states } = cluster;
+  const { failures, runStates } = cluster;
   const open = failures.filter(({ to }) => !isExplained(earlier, to) && !endOf(currentRun(to)));
   const runsStill = ({ to, signal }: Failure) => (currentRun(to)?.to ?? 0) >= signal.last.time - 10 * second;
   const dropped = open.filter(
@@ -309,7 +309,7 @@ export const unreachablePeers: Rule = (cluster, earlier) => {
     // One log cannot show whether its member is cut off or all are.
     return new Set(targets).size > 1 ? [] : targets;
   };
-  const isProven = dropped.some(each => runsStill(each) && states.get(each.to) !== 'down');
+  const isProven = dropped.some(each => runsStill(each) && runStates.get(each.to) !== 'down');
   const subjectOf = (list: readonly Failure[]) =>
     [...new Set(list.map(({ to, signal }) => addressOf(to.listedUrl) || signal.detail))].join(', ');
   const causeOf = (finding: typeof certain, id: CauseId, list: readonly Failure[]) =>

@@ -156,7 +156,9 @@ export const slowMember: Rule = cluster =>
     const p99 = metrics?.walFsync ? (quantile(metrics.walFsync, 0.99) ?? 0) * second : 0;
     const isMeasured = p99 > defaultThresholds.walFsync.critical;
     if (pauses.length > 0 && count < 8) {
-      return [likely('process-paused', [member], pauses)];
+      const periods = member.runs.flatMap(({ slowPeriods }) => slowPeriods);
+      const stalls = periods.filter(({ longest, to }) => longest >= 2.5 * second && cluster.end - to < hour);
+      return [likely('process-paused', [member], pauses, { subject: stalls.length >= 3 ? 'again' : undefined })];
     }
     const subject = String(Math.max(p99, ...syncs.map(each => each.longest)));
     const lines = [
@@ -248,7 +250,7 @@ export const refusedRequests: Rule = (cluster, causes) => {
   const [max] = cluster.reports.filter(({ kind }) => kind === 'clientRefused').sort((a, b) => b.count - a.count);
   const hasTrouble =
     slowMembers(cluster).length > 0 ||
-    [...cluster.states.values()].some(state => state === 'down' || state === 'leaderless');
+    [...cluster.runStates.values()].some(state => state === 'down' || state === 'leaderless');
   // These two are about a member that is down.
   const isAboutMembers = max?.detail === 'tooManyLearners' || max?.detail === 'memberExists';
   return max && causes.length === 0 && (isAboutMembers || !hasTrouble)

@@ -125,7 +125,7 @@ export const clusterIdMismatch: Rule = (cluster, earlier) => {
 
 /** Returns the members that are not in the cluster of the majority; none if that is unknown. */
 function outsiders(cluster: Cluster): readonly Member[] {
-  const { members, states } = cluster;
+  const { members, runStates } = cluster;
   const peersOf = (member: Member) => [
     ...new Set(mismatchesOf(member).flatMap(({ peer }) => memberWithId(cluster, peer) ?? [])),
   ];
@@ -134,7 +134,7 @@ function outsiders(cluster: Cluster): readonly Member[] {
   const known = members.filter(member => currentRun(member)?.clusterId !== undefined);
   const largest = Math.max(...known.map(sizeOf));
   const witnesses = known.filter(
-    member => states.get(member) === 'serving' && (currentRun(member)?.voters?.length ?? 2) > 1,
+    member => runStates.get(member) === 'serving' && (currentRun(member)?.voters?.length ?? 2) > 1,
   );
   const candidates = [
     known.filter(member => sizeOf(member) < largest),
@@ -221,7 +221,7 @@ export const learnerNotPromoted: Rule = (cluster, earlier) => {
   const printed = cluster.members.filter(({ listed }) => listed?.isLearner && listed.name !== '');
   const learners = newest?.learners?.flatMap(id => memberWithId(cluster, id) ?? []) ?? printed;
   const hasJoined = (member: Member) =>
-    cluster.states.get(member) === 'serving' ||
+    cluster.runStates.get(member) === 'serving' ||
     (member.runs.length === 0 && !cluster.failures.some(({ to }) => to === member));
   const refusal = [...runs.flatMap(run => signalsOf(run, 'tooManyLearners')), ...cluster.clientErrors].find(
     ({ reason }) => reason === 'learner',
@@ -234,11 +234,11 @@ export const learnerNotPromoted: Rule = (cluster, earlier) => {
     : [];
 };
 
-export const quorumLost: Rule = ({ voters, members, states, failures, quorum }, earlier) => {
+export const quorumLost: Rule = ({ voters, members, runStates, failures, quorum }, earlier) => {
   // Without a member list, those of which a member without a leader speaks are probably all.
-  const isUnled = quorum !== 'kept' && members.some(member => states.get(member) === 'leaderless');
+  const isUnled = quorum !== 'kept' && members.some(member => runStates.get(member) === 'leaderless');
   const all = voters ?? (isUnled ? members : []);
-  const down = all.filter(member => states.get(member) === 'down');
+  const down = all.filter(member => runStates.get(member) === 'down');
   const lines = down.map(
     member =>
       endOf(currentRun(member)) ?? absenceOf(member) ?? failures.findLast(({ to }) => to === member)?.signal.last,

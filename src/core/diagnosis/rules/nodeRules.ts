@@ -45,7 +45,7 @@ export function findUnappliedFlags(member: Member, file = listManifests(member)[
     .map(({ evidence }) => evidence);
 }
 
-export const duplicateManifest: Rule = ({ members, states }) =>
+export const duplicateManifest: Rule = ({ members, runStates }) =>
   members.flatMap(member => {
     const [first] = listManifests(member);
     const textOfPod = (file: ReadFile | undefined) => JSON.stringify(file?.manifest?.pod);
@@ -63,7 +63,7 @@ export const duplicateManifest: Rule = ({ members, states }) =>
       (unapplied.length > 0 && findUnappliedFlags(member, copy).length === 0) ||
       onlyInCopy.some(({ name }) => error?.text.endsWith(`-${name}`));
     // A member that fails for a different reason has that as its cause.
-    const isSuspected = states.get(member) === 'down' && faultsOf(currentRun(member)).length === 0;
+    const isSuspected = runStates.get(member) === 'down' && faultsOf(currentRun(member)).length === 0;
     const lines = [onlyInCopy[0]?.evidence ?? factIn(copy.name), unapplied[0], error];
     return isCopyUsed || isSuspected
       ? [(isCopyUsed ? certain : likely)('manifest-duplicate', [member], lines, { subject: baseName(copy.name) })]

@@ -66,14 +66,14 @@ function describeRefusal({ refusal }: Member): Evidence | undefined {
 }
 
 function findDownSymptom(
-  { failures, states, voters, main, reports }: Cluster,
+  { failures, runStates, voters, main, reports }: Cluster,
   member: Member,
   hasCause: boolean,
 ): Finding<SymptomId> | undefined {
   const run = currentRun(member);
   const ports = listPorts(member).map(({ line }) => line);
   const failure = failures.findLast(({ to }) => to === member)?.signal.last;
-  if (states.get(member) !== 'down') {
+  if (runStates.get(member) !== 'down') {
     return undefined;
   }
   if (faultsOf(run).some(({ reason }) => reason === 'join-failed')) {
@@ -100,8 +100,11 @@ function findDownSymptom(
 
 /** Returns the symptom of a member that is not known to be down, but does not serve. */
 function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> | undefined {
-  const { states, failures } = cluster;
-  const [run, ports, state] = [currentRun(member), listPorts(member), states.get(member)];
+  const { runStates, failures } = cluster;
+  const [run, ports, state] = [currentRun(member), listPorts(member), runStates.get(member)];
+  if (member.refusal?.isDefragmenting) {
+    return certain('defragmenting', [member], [factIn(member.refusal.endpoint, 'etcd_disk_defrag_inflight 1')]);
+  }
   if (ports.length > 0 && ports.every(port => port.state === 'noAnswer')) {
     return certain(
       'member-down',

@@ -22,7 +22,6 @@ const claims: Partial<Record<CauseId, 'alarm' | 'certificate' | 'learner' | 'noQ
   'cert-missing-san': 'nothing',
   'cert-usage': 'nothing',
   'peer-unreachable': 'nothing',
-  'process-paused': 'nothing',
   'slow-disk': 'nothing',
   'clock-skew': 'nothing',
 };
@@ -53,7 +52,7 @@ export function checkAgainstAnswers(cluster: Cluster, finding: Finding): Finding
   const suspects = finding.members.filter(member => !isProvenHealthy(cluster, member));
   const ofSuspects = suspects.length > 0 ? { ...finding, members: suspects } : undefined;
   const unless = (isDisproved: boolean) => (isDisproved ? undefined : finding);
-  // A member that is stopped again and again answers in between.
+  // A member that is stopped or paused again and again answers in between.
   switch (finding.subject === 'again' ? 'nothing' : claims[finding.id]) {
     case 'alarm':
       return ofSuspects;
@@ -84,8 +83,12 @@ export function isCoveredBy(proven: readonly Finding[], { id, members }: Finding
       each => each.members.includes(member) && each.id !== 'manifest-missing' && !each.id.startsWith('cert-'),
     );
   const isAboutData = ['db-damaged', 'wal-damaged', 'db-not-recoverable', 'disk-full'].includes(id);
+  const isOfAuthority = id === 'cert-wrong-ca' && proven.some(each => each.id === 'ca-differs');
   const isSplit = id === 'cluster-id-mismatch' && proven.some(each => each.id === 'started-empty');
   return (
-    isSplit || proven.some(each => each.id === id) || (members.length > 0 && members.every(hasOwnCause) && !isAboutData)
+    isSplit ||
+    isOfAuthority ||
+    proven.some(each => each.id === id) ||
+    (members.length > 0 && members.every(hasOwnCause) && !isAboutData)
   );
 }

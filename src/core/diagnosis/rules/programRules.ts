@@ -54,7 +54,7 @@ export const programCause: Rule = (cluster, earlier) => {
   const { message, line, subject } = found;
   const stopped = cluster.members.filter(
     member =>
-      cluster.states.get(member) === 'down' &&
+      cluster.runStates.get(member) === 'down' &&
       (member.node ? line.file.startsWith(member.node.folder) : currentRun(member)?.file === line.file),
   );
   const finding = guesses.includes(message) ? likely : certain;
@@ -69,7 +69,8 @@ const unansweredCalls: readonly Reason[] = ['timeout', 'silent', 'closed', 'cut'
 /** Returns what the programs say if no cause is known, the most definite first. */
 export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomId>[] {
   const { clientErrors, reports, members, quorum } = cluster;
-  const isNothingKnown = clientErrors.length === 0 && [...cluster.states.values()].every(state => state === 'unknown');
+  const isNothingKnown =
+    clientErrors.length === 0 && [...cluster.runStates.values()].every(state => state === 'unknown');
   const [first, ...others] = [
     ...findMessages(cluster, 'symptom'),
     ...(isNothingKnown ? findMessages(cluster, 'hint') : []),

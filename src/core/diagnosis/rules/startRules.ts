@@ -148,13 +148,13 @@ function unknownFlags(member: Member): readonly Evidence[] {
 }
 
 /** What the files of a member show, if its log does not contradict them. */
-export const faultInFiles: Rule = ({ members, states }, earlier) =>
+export const faultInFiles: Rule = ({ members, runStates }, earlier) =>
   members.flatMap(member => {
     const ids =
       member.runs.length === 0
         ? (['unknown-flag', 'env-shadows-flag', 'data-dir-permission', 'disk-full'] as const)
         : (['disk-full'] as const);
-    const isUnexplained = !isExplained(earlier, member) && states.get(member) !== 'serving';
+    const isUnexplained = !isExplained(earlier, member) && runStates.get(member) !== 'serving';
     return ids
       .filter(id => isUnexplained && supportOf(member, id).length > 0)
       .map(id => likely(id, [member], supportOf(member, id)));
@@ -178,7 +178,7 @@ export function witnessOfRemoval(files: readonly ReadFile[], { log }: DataDirect
   );
 }
 
-export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
+export const damagedDirectory: Rule = ({ members, files, runStates }, earlier) =>
   members.flatMap(member =>
     member.files.flatMap(({ name, directory }) => {
       const witness = directory && witnessOfRemoval(files, directory);
@@ -190,7 +190,7 @@ export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
       // A member that was replaced keeps its old files beside the new ones.
       const isOldCopy =
         (problem === 'removed' &&
-          states.get(member) === 'serving' &&
+          runStates.get(member) === 'serving' &&
           idOf(member) !== directory?.log?.memberId.toString(16)) ||
         member.files.some(({ directory: other }) => other && !other.problem && !witnessOfRemoval(files, other));
       const isElsewhere = problem === 'logMissing' && flagOf(member, 'wal-dir') !== undefined;
@@ -232,7 +232,7 @@ export const stoppedFromOutside: Rule = (cluster, earlier) =>
       (run, isLast) => lastOf(run, 'killed') !== undefined || (!isLast && run.hasStart && !endOf(run)),
     );
     const lines = [...kills.flatMap(run => lastOf(run, 'killed') ?? []).slice(-3), ...(memory ? [memory] : [])];
-    if (kills.length > 0 || (memory && cluster.states.get(member) !== 'serving')) {
+    if (kills.length > 0 || (memory && cluster.runStates.get(member) !== 'serving')) {
       const starts = kills.slice(-3).map(run => lastOf(run, 'ready', 'starting'));
       const details = memory && { subject: 'memory' };
       return [lines.length > 0 ? certain('killed', [member], lines, details) : likely('killed', [member], starts)];

@@ -1,0 +1,71 @@
+/** Who belongs to the cluster and who has its data, from comparing the answers and the nodes with each other. */
+
+import { type ComparedData, type Divergence, findDivergedMembers } from '../health/members/memberState';
+import type { Cluster } from './clusterPicture';
+import { initialClusterOf, type Member, peerUrlOf } from './knownMember';
+import { isEmptyMember, type LiveAnswer } from './liveAnswer';
+
+/** Returns true if a member serves an empty cluster of its own, beside other members. */
+export function isFounder({ members }: Cluster, member: Member): boolean {
+  const { answer } = member;
+  const hasOthers = members.some(other => other !== member && (other.node || other.answer));
+  return answer !== undefined && isEmptyMember(answer) && answer.members.length === 1 && hasOthers;
+}
+
+/** Returns the answer with the current member list; undefined if only a founder has answered, or nobody. */
+export function findMemberList(cluster: Cluster): LiveAnswer | undefined {
+  const { members, main } = cluster;
+  return members.some(member => member.answer === main && isFounder(cluster, member)) ? undefined : main;
+}
+
+/** Without a current member list, every member counts as listed. */
+export function findListing(cluster: Cluster, { listed }: Member): 'voter' | 'learner' | 'unlisted' {
+  const list = findMemberList(cluster);
+  if (list && !(listed && list.members.includes(listed))) {
+    return 'unlisted';
+  }
+  return listed?.isLearner ? 'learner' : 'voter';
+}
+
+/** Returns true if a member that is not listed names a listed one, or is named by one. */
+export function isRelated(cluster: Cluster, member: Member): boolean {
+  const listPeerUrls = (each: Member) => [
+    ...initialClusterOf(each).map(([, url]) => url),
+    ...(each.answer?.members.map(({ peerUrl }) => peerUrl) ?? []),
+  ];
+  const names = (from: Member, to: Member) => listPeerUrls(from).includes(peerUrlOf(to) ?? '');
+  return cluster.members.some(
+    other => findListing(cluster, other) !== 'unlisted' && (names(member, other) || names(other, member)),
+  );
+}
+
+/** Returns true if the node of a member has nothing that starts etcd, while those of the others do. */
+export function isReset({ members }: Cluster, member: Member): boolean {
+  const node = member.node ?? member.emptyNode;
+  const isBare = node?.isComplete && node.isRunning === false && !node.launcher && node.flags.size === 0;
+  return isBare === true && !member.answer && members.some(other => other.node?.launcher);
+}
+
+/** Returns the members that answer with different data than the majority, or that an alarm accuses of it. */
+export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Divergence> {
+  const list = findMemberList(cluster);
+  if (!list) {
+    return new Map();
+  }
+  const separate = cluster.members.filter(member => member.answer && isSeparate(member.answer, list));
+  const compared = new Map<Member, ComparedData>();
+  for (const member of cluster.members) {
+    const { answer, listed } = member;
+    if (listed && list.members.includes(listed) && !separate.includes(member)) {
+      const isAccused = list.corruptedIds.includes(listed.id);
+      compared.set(member, { hash: answer?.hash, isBehind: answer?.isBehind, isAccused });
+    }
+  }
+  const voters = list.members.filter(({ isLearner }) => !isLearner).length;
+  return new Map([...findDivergedMembers(compared, voters), ...separate.map(member => [member, 'history'] as const)]);
+}
+
+/** `--force-new-cluster` splits a cluster, and keeps its ID. */
+export function isSeparate(answer: LiveAnswer, list: LiveAnswer): boolean {
+  return answer.clusterId !== list.clusterId || (answer.members.length === 1 && list.members.length > 1);
+}
