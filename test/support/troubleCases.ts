@@ -1,9 +1,12 @@
 /** The recorded cases of real members in trouble: see test/fixtures/trouble/README.md. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { diagnoseCapability } from '../../src/capabilities/diagnosis';
 import { type Diagnosis, diagnose } from '../../src/core/diagnosis/diagnose';
 import { archiveEntries } from '../../src/core/snapshot/archive/unpackLogFiles';
+import { textOfReport } from '../../src/report/writers/reportText';
 import { repositoryRoot } from './repositoryRoot';
 
 const folder = join(repositoryRoot, 'test/fixtures/trouble');
@@ -49,4 +52,9 @@ export function diagnoseTexts(texts: Texts, now?: string): Promise<Diagnosis> {
     }
   }
   return diagnose(diagnostics(), { now: now === undefined ? undefined : Date.parse(now) });
+}
+
+/** Returns what `diagnose --all` prints. */
+export function printDiagnosis(diagnosis: Diagnosis): string {
+  return textOfReport(diagnoseCapability.report(diagnosis), { showsAll: true });
 }

@@ -1,19 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
-import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { type Evidence, factIn, second } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf } from '../../core/diagnosis/knownMember';
 import type { Run } from '../../core/diagnosis/logs/run';
 import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
-import { distributionOf } from '../../core/nodes/distributions';
 import { nameRun } from '../../core/nodes/nodeStep';
-import { lossesOfData } from '../../core/repair/situation';
 import { buildTable } from '../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
 import { plainSentence } from '../../report/errors/plainSentence';
@@ -30,6 +26,7 @@ import {
 } from '../../report/reportView';
 import { sentencesOf } from '../../report/sentences';
 import { goodIfSeen, type Level, type Verdict } from '../../report/verdict';
+import { textOfReport } from '../../report/writers/reportText';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { directoriesOf, directorySection } from './directorySection';
 import { hostCauseTexts } from './hostCauseTexts';
@@ -41,6 +38,7 @@ import { type OtherText, remarkTexts, symptomTexts, unreadText } from './otherTe
 import { programText } from './programTexts';
 import { refusedRequestText } from './refusalTexts';
 import { namesOfMembers, type Remedy } from './remedies';
+import { findOfferFor, findRepairOffers, type RepairOffer, type RepairOffers } from './repairOffer';
 
 const slownessIds: ReadonlySet<CauseId | SymptomId> = new Set([
   'slow',
@@ -62,7 +60,8 @@ const maxUnread = 20;
 
 /** `planRepair` and `planRebuild` begin with the nodes and the files that were diagnosed. */
 export type DiagnosisButton =
-  | PlainButton<'addFiles' | 'planRepair' | 'planRebuild'>
+  | PlainButton<'addFiles' | 'planRebuild'>
+  | ButtonAbout<'planRepair', RepairOffer['request']>
   | ButtonAbout<'openLine', Evidence>;
 
 /** `commands` and `alternative` are blocks, each for one machine. */
@@ -86,22 +85,31 @@ export function describeCause(diagnosis: Diagnosis, cause: Finding) {
   };
 }
 
-const repairedCauses: readonly CauseId[] = [...lossesOfData, 'quorum-lost', 'quota-exceeded', 'alarm-not-disarmed'];
-
-/** Returns the command that plans the repair of a cause; undefined unless the nodes were probed, and `repair` handles it. */
-function findRepairCommand({ cluster }: Diagnosis, { id, subject }: Finding): string | undefined {
-  const nodes = cluster.members.flatMap(({ node }) => node ?? []);
-  const { certificates, execution } = distributionOf(inferSetup(cluster, undefined));
-  const isRenewed = certificates === 'oneByOne' && (id === 'cert-expired' || id === 'cert-wrong-ca');
-  const isHandled = repairedCauses.includes(id) || isRenewed || (id === 'started-empty' && subject === 'others');
-  return isHandled && nodes.length > 0 && execution
-    ? ['etcdscope repair', ...nodes.flatMap(({ sshHost }) => (sshHost ? `--ssh ${shellWord(sshHost)}` : []))].join(' ')
-    : undefined;
+export function describeSymptom(diagnosis: Diagnosis, symptom: Finding<SymptomId>): OtherText {
+  return symptomTexts[symptom.id](wordsOf(diagnosis, symptom));
 }
 
-/** @param offersRepair False to show the steps even if `repair` can carry them out. */
+/** Longer steps would bury the answer. */
+const maxCommandLines = 12;
+
+function offerSection({ offers }: RepairOffers): ReportSection<DiagnosisButton> | false {
+  const findings = offers.map(
+    ({ title, condition, command, request }): ReportFinding<DiagnosisButton> => ({
+      level: 'information',
+      title,
+      items: [],
+      paragraphs: condition ? [{ text: [condition] }] : [],
+      commands: [command],
+      action: { id: 'planRepair', label: l10n.t('Plan a Repair…'), [about]: request },
+    }),
+  );
+  return findings.length > 0 && { title: l10n.t('Repair, After a Plan That You Confirm'), findings };
+}
+
+/** @param offersRepair False for the diagnosis within a repair. */
 export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): ReportView<DiagnosisButton> {
   const { cluster, causes, symptoms, remarks } = diagnosis;
+  const repair = offersRepair ? findRepairOffers(diagnosis) : { offers: [] };
   const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding<DiagnosisButton>, 'items' | 'itemActions'> => ({
     items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
     itemActions: evidence.map(line =>
@@ -124,15 +132,23 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
         commands: [],
       };
     });
-  const byHand: string[] = [];
+  const byHand = { items: [] as Prose[], commands: [] as string[] };
   const findings = causes.map((cause): ReportFinding<DiagnosisButton> => {
     const { title, meaning, remedy, danger, commands, alternative = [], plan } = describeCause(diagnosis, cause);
-    const repair = offersRepair && findRepairCommand(diagnosis, cause);
-    byHand.push(...(repair ? [...commands, ...alternative] : []));
+    const blocks = [...commands, ...alternative];
+    const offer = findOfferFor(repair, cause);
+    const isRepaired = offer?.condition === '';
+    const isFolded = isRepaired || blocks.join('\n').split('\n').length > maxCommandLines;
+    if (isFolded) {
+      byHand.commands.push(...blocks);
+    }
+    if (isRepaired) {
+      byHand.items.push([remedy]);
+    }
     const paragraphs = [
       ...(meaning ? [{ text: [meaning] }] : []),
-      { label: l10n.t('What to do'), text: [remedy] },
       { label: l10n.t('What loses data'), text: [danger] },
+      { label: l10n.t('What to do'), text: [isRepaired ? l10n.t('Run the repair above.') : remedy] },
     ];
     // The verdict has the title of a single cause.
     const heading = causes.length === 1 ? l10n.t('What shows it') : title;
@@ -141,21 +157,13 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       title: heading,
       ...linesOf(cause),
       paragraphs,
-      commands: repair ? [repair] : [...commands, ...alternative],
-      action: repair ? planAction('repair') : plan && planAction(plan),
+      commands: isFolded ? [] : blocks,
+      action: plan && !offer ? planAction(plan) : undefined,
     };
   });
   const lanes = lanesOf(cluster, findOnlyStall(diagnosis)?.periods?.find(({ from }) => from > 0)?.from);
   const isSlow = [...causes, ...symptoms].some(({ id }) => slownessIds.has(id));
-  const sections: readonly (ReportSection<DiagnosisButton> | false | undefined)[] = [
-    findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
-    byHand.length > 0 && { title: l10n.t('The Steps by Hand'), isFolded: true, isOptional: true, commands: byHand },
-    symptoms.length > 0 && {
-      title: l10n.t('Problems'),
-      findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
-    },
-    ...directorySection(cluster),
-    nodeSection(diagnosis),
+  const background: readonly (ReportSection<DiagnosisButton> | false | undefined)[] = [
     lanes && { title: l10n.t('Timeline'), lanes },
     isSlow && costSection(cluster, l10n.t('Slowest Ranges'), run => run.ranges),
     isSlow && costSection(cluster, l10n.t('Slowest Clients'), run => run.callers),
@@ -163,21 +171,63 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       title: l10n.t('Worth Knowing'),
       findings: others(remarks, remarkTexts, () => 'information'),
     },
+  ];
+  const members = nodeSection(diagnosis);
+  const sections: readonly (ReportSection<DiagnosisButton> | false | undefined)[] = [
+    offerSection(repair),
+    findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
+    byHand.items.length + byHand.commands.length > 0 && {
+      title: l10n.t('The Steps by Hand'),
+      isFolded: true,
+      isOptional: true,
+      ...byHand,
+    },
+    symptoms.length > 0 && {
+      title: l10n.t('Problems'),
+      findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
+    },
+    ...directorySection(cluster),
+    members,
+    ...background,
     unreadSection(diagnosis),
   ];
   const { size: length } = new Set(cluster.files.map(({ name }) => name));
-  const verdict = decideVerdict(diagnosis);
-  return {
+  const verdict = decideVerdict(diagnosis, repair);
+  const shown = repair.interruption ? [offerSection(repair), members, unreadSection(diagnosis)] : sections;
+  // Logs also name the members of earlier times.
+  const present = cluster.main ? [...diagnosis.states.keys()] : cluster.members;
+  const view: ReportView<DiagnosisButton> = {
     title: l10n.t('Diagnosis'),
-    facts: [namesOfMembers(cluster.members), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],
+    facts: [namesOfMembers(present), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],
     verdict,
-    sections: sections.filter(section => section !== false && section !== undefined),
+    sections: shown.filter(section => section !== false && section !== undefined),
     actions: [
       { id: againAction, label: l10n.t('Diagnose Again'), isRefresh: true },
       { id: exportAction, label: l10n.t('Export…') },
       { id: 'addFiles', label: l10n.t('Add Logs or Files…'), isPrimary: verdict.level === 'warning' },
     ],
   };
+  const [timeline, ...details] = background;
+  return fitToScreen(view, [timeline, ...details.toReversed(), members]);
+}
+
+/** Lines of a terminal. */
+const maxAnswerLines = 40;
+
+/** Puts sections behind `--all`, in the given order, until an answer fits. */
+function fitToScreen(
+  view: ReportView<DiagnosisButton>,
+  dispensable: readonly (ReportSection<DiagnosisButton> | false | undefined)[],
+): ReportView<DiagnosisButton> {
+  let fitted = view;
+  for (const omitted of dispensable) {
+    if (textOfReport(fitted).split('\n').length <= maxAnswerLines) {
+      break;
+    }
+    const sections = fitted.sections.map(each => (each === omitted ? { ...each, isOptional: true } : each));
+    fitted = { ...fitted, sections };
+  }
+  return fitted;
 }
 
 function placeText({ file, line }: Evidence): string {
@@ -192,7 +242,8 @@ function shortPlaceText(line: Evidence): string {
   return (isLocal ? rest.slice(-3) : [first, ...(rest.length > 2 ? ['…'] : []), ...rest.slice(-2)]).join('/');
 }
 
-function reasonText(error: unknown): string {
+/** Returns why a machine or a member could not be asked. */
+export function reasonText(error: unknown): string {
   const sentences = sentencesOf(plainSentence(error, { all: [] }));
   // The first sentence of an error of ssh or kubectl is about a connection to a cluster.
   return sentences
@@ -200,22 +251,22 @@ function reasonText(error: unknown): string {
     .join(' ');
 }
 
-function planAction(plan: NonNullable<Remedy['plan']> | 'repair'): ReportAction<DiagnosisButton> {
+function planAction(plan: NonNullable<Remedy['plan']>): ReportAction<DiagnosisButton> {
   const actions: Readonly<Record<typeof plan, ReportAction<DiagnosisButton>>> = {
     members: { id: 'showDashboard', label: l10n.t('Show Members') },
     restore: { id: 'planRestore', label: l10n.t('Plan a Restore…') },
     rebuild: { id: 'planRebuild', label: l10n.t('Rebuild Snapshot…') },
-    repair: { id: 'planRepair', label: l10n.t('Plan a Repair…') },
     freeSpace: { id: 'freeSpace', label: l10n.t('Free Space…') },
   };
   return actions[plan];
 }
 
-const outages: readonly SymptomId[] = ['member-down', 'no-leader', 'host-silent', 'client-failed', 'program-waits'];
+const outages: readonly SymptomId[] = ['no-leader', 'host-silent', 'client-failed', 'program-waits'];
 
 /** An outage is a failure, even if its cause is unknown. */
-function symptomLevel({ quorum }: Cluster, id: SymptomId): 'bad' | 'warning' {
-  return ['program-ended', 'other-cluster', 'not-running', 'no-answer'].includes(id) ||
+function symptomLevel({ quorum, main }: Cluster, id: SymptomId): 'bad' | 'warning' {
+  return ['program-ended', 'other-cluster', 'member-down', 'not-running', 'no-answer'].includes(id) ||
+    (main && id === 'no-leader') ||
     (quorum !== 'kept' && outages.includes(id))
     ? 'bad'
     : 'warning';
@@ -237,11 +288,14 @@ function findOnlyStall({ cluster, causes, symptoms, remarks }: Diagnosis): Findi
   return !cluster.main || stall?.periods?.some(({ longestSync }) => longestSync) ? stall : undefined;
 }
 
-function decideVerdict(diagnosis: Diagnosis): Verdict {
+function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffers): Verdict {
   const { cluster, causes, consequences } = diagnosis;
   const [cause] = causes;
   const symptom = worstSymptom(diagnosis);
-  const state = quorumText(cluster);
+  const state = quorumText(diagnosis);
+  if (interruption) {
+    return { level: 'bad', sentence: interruption, detail: state };
+  }
   if (cause) {
     const more = causes.length > 1 && l10n.t('Further causes: {0}.', numberText(causes.length - 1));
     const echoes =
@@ -276,23 +330,25 @@ function decideVerdict(diagnosis: Diagnosis): Verdict {
 /** Says what was not seen, and is green only if that is nothing. */
 function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   const { cluster, unread, remarks } = diagnosis;
-  const { main, runStates: states, files } = cluster;
+  const { main, runStates, files } = cluster;
   const members = cluster.members.filter(
     ({ listed, node }) => !main || node || (listed && main.members.includes(listed)),
   );
-  const unseen = members.filter(member => states.get(member) !== 'serving');
-  const isAnySeen = members.some(member => states.get(member) !== 'unknown');
+  const unseen = members.filter(member => runStates.get(member) !== 'serving');
+  const isAnySeen = members.some(member => runStates.get(member) !== 'unknown');
   const isAllRead = unread.every(({ reason }) => ['unknown', 'privateKey', 'snapshot'].includes(reason));
   const hasAllAnswers = files.every(({ inquiry }) => !inquiry?.error);
   // Since 3.6, etcd raises the alarm NOSPACE without a line in its log. No release repeats an alarm at its start.
   const knowsAlarms =
     main !== undefined || members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
-  const isAllSeen = isAnySeen && unseen.length === 0 && isAllRead && knowsAlarms && hasAllAnswers;
+  const isCompared = !main || main.members.length === 1 || members.every(({ answer }) => answer?.hash);
+  const isAllSeen = isCompared && isAnySeen && unseen.length === 0 && isAllRead && knowsAlarms && hasAllAnswers;
   const detail = [
     state,
     syncText(cluster),
     !isAnySeen && l10n.t('There is no log of etcd in it, so it is unknown whether etcd is running.'),
     isAnySeen && unseen.length > 0 && l10n.t('Nothing shows the state of {0}.', namesOfMembers(unseen)),
+    !isCompared && l10n.t('The data of the members was not compared.'),
     !hasAllAnswers && l10n.t('Not all members could be asked.'),
     !isAllRead && l10n.t('Some files were not read.'),
     remarks.some(({ periods }) => periods?.length) && l10n.t('Earlier trouble is listed below.'),
@@ -333,14 +389,15 @@ function syncText({ files }: Cluster): string | false {
   return averages.length > 0 && l10n.t('A sync takes {0} on average.', millisecondsText(Math.max(...averages)));
 }
 
-function quorumText({ quorum, members, runStates: states, voters, main }: Cluster): string {
+function quorumText({ cluster, states }: Diagnosis): string {
+  const { quorum, members, runStates, voters } = cluster;
   if (quorum === 'lost') {
     return voters?.length === 1 ? l10n.t('The only member is down.') : l10n.t('There is no quorum.');
   }
   const serving = members.filter(
-    member => states.get(member) === 'serving' && (!member.answer || member.answer.clusterId === main?.clusterId),
+    member => runStates.get(member) === 'serving' && (!cluster.main || states.get(member)?.kind === 'serving'),
   );
-  return quorum === 'kept' ? l10n.t('Running, with a leader: {0}.', namesOfMembers(serving)) : '';
+  return quorum === 'kept' && serving.length > 0 ? l10n.t('Running, with a leader: {0}.', namesOfMembers(serving)) : '';
 }
 
 function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['ranges']): ReportSection | false {
@@ -354,7 +411,11 @@ function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['
 }
 
 /** Returns a sentence for each member that could not be asked and each file that could not be read, and one for all unrelated files. */
-export function unreadLines({ unread, cluster }: Diagnosis): readonly string[] {
+export function unreadLines({ unread: all, cluster }: Diagnosis): readonly string[] {
+  // A machine that was reset is a cause.
+  const unread = all.filter(
+    ({ name }) => !cluster.members.some(({ emptyNode }) => emptyNode?.isComplete && emptyNode.sshHost === name),
+  );
   const unrelated = unread.filter(({ reason }) => isUnrelated(reason));
   const listed = unrelated.length > 1 ? unread.filter(({ reason }) => !isUnrelated(reason)) : unread;
   const lines = listed
@@ -388,6 +449,7 @@ function unreadSection(diagnosis: Diagnosis): ReportSection | false {
 /** Returns a diagnosis as data. docs/diagnosis.md describes it. */
 export function diagnosisData(diagnosis: Diagnosis): object {
   const { cluster, causes, symptoms, remarks, unread } = diagnosis;
+  const repair = findRepairOffers(diagnosis);
   const dataOf = ({ id, members, certainty, evidence }: Finding<string>) => ({
     id,
     members: members.map(({ name }) => name),
@@ -395,14 +457,15 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     evidence: evidence.map(({ file, line, text }) => ({ file, line, text })),
   });
   return {
-    verdict: decideVerdict(diagnosis),
+    verdict: decideVerdict(diagnosis, repair),
+    repairs: repair.offers.map(({ title, condition, command }) => ({ title, condition, command })),
     causes: causes.map(cause => {
       const { title, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
       return {
         ...dataOf(cause),
         title,
         remedy,
-        repair: findRepairCommand(diagnosis, cause),
+        repair: findOfferFor(repair, cause)?.command,
         commands,
         alternative,
         danger,
@@ -414,7 +477,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     members: cluster.members.map(member => ({
       name: member.name,
       id: idOf(member),
-      state: cluster.runStates.get(member),
+      state: diagnosis.states.get(member)?.kind ?? 'removed',
       version: member.answer?.version ?? member.runs.at(-1)?.version,
       ...nodeData(member),
     })),

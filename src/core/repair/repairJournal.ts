@@ -13,8 +13,8 @@ import { listNodes, planParts, type RepairPlan, repairKinds } from './repairPlan
 
 export const journalFile = `${nodeFolder}/journal`;
 
-/** The name of a part is written before that part begins. A number counts the final steps that are done. */
-export type JournalMark = 'reversible' | 'final' | `${number}` | 'undo' | 'ended';
+/** The name of a part is written before that part begins. A number counts the steps that are done: alone, the final ones. */
+export type JournalMark = 'reversible' | `reversible-${number}` | 'final' | `${number}` | 'undo' | 'ended';
 
 export interface RepairJournal {
   readonly host: string;
@@ -32,7 +32,7 @@ const planShape = record({
   run: (value): value is string => typeof value === 'string' && /^[\d-]{15}$/.test(value),
   kind: oneOf(...repairKinds),
   targets: list(text(), maxSteps),
-  postponed: optional(list(text(), maxSteps)),
+  discards: optional(list(text(), maxSteps)),
   gone: list(record({ name: text(), peerUrl: text() }), maxSteps),
   kept: optional(record({ revision: count, time: count, keys: count })),
   seenRevision: optional(count),
@@ -69,11 +69,16 @@ export interface EarlierRepair {
   readonly plan: RepairPlan;
   /** The part that was interrupted, or how it has ended. */
   readonly state: 'reversible' | 'final' | 'verification' | 'undo' | 'finished' | 'undone';
+  readonly reversibleStepsDone: number;
   readonly finalStepsDone: number;
   /** For each host in the plan, the host under which it is reached now. A node runs only the steps that its own journal has. */
   readonly hosts: ReadonlyMap<string, string>;
   /** The hosts in the plan that are not among the given ones, or do not have the same journal. */
   readonly missing: readonly string[];
+}
+
+export function isOpen(earlier: EarlierRepair | undefined): boolean {
+  return earlier !== undefined && earlier.state !== 'finished' && earlier.state !== 'undone';
 }
 
 /** Returns the newest repair that has changed anything. @param journals By the hosts that they were read from. */
@@ -90,9 +95,19 @@ export function findEarlierRepair(journals: ReadonlyMap<string, RepairJournal>):
   const isUnique = ({ host }: RepairJournal) => same.filter(([, each]) => each.host === host).length === 1;
   const hosts = new Map(same.filter(([, each]) => isUnique(each)).map(([given, { host }]) => [host, given]));
   const marks = same.flatMap(([, each]) => each.marks);
-  const finalStepsDone = marks.reduce((max, mark) => Math.max(max, Number(mark) || 0), 0);
+  const countSteps = (pattern: RegExp) =>
+    marks.reduce((max, mark) => Math.max(max, Number(pattern.exec(mark)?.[1] ?? 0)), 0);
+  const finalStepsDone = countSteps(/^(\d+)$/);
+  const reversibleStepsDone = countSteps(/^reversible-(\d+)$/);
   const missing = [...listNodes(plan).keys()].filter(host => !hosts.has(host));
-  return { plan, hosts, missing, finalStepsDone, state: judgeMarks(marks, finalStepsDone >= plan.final.length) };
+  return {
+    plan,
+    hosts,
+    missing,
+    reversibleStepsDone,
+    finalStepsDone,
+    state: judgeMarks(marks, finalStepsDone >= plan.final.length),
+  };
 }
 
 function judgeMarks(marks: readonly string[], isAllDone: boolean): EarlierRepair['state'] {

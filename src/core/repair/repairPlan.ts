@@ -1,9 +1,10 @@
-/** A repair as data. Each of its nodes keeps it in a journal, so that a later run can finish or undo it. */
+/** The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo it. */
 
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { NodeStep } from '../nodes/nodeStep';
 
-export const repairKinds = ['replace', 'survivors', 'restore', 'certificates', 'space'] as const;
+export const repairKinds = ['replace', 'remove', 'survivors', 'restore', 'certificates', 'space'] as const;
+export type RepairKind = (typeof repairKinds)[number];
 
 /** The last state that a repair keeps, if it replaces the data of all members. */
 export interface KeptState {
@@ -16,7 +17,7 @@ export interface KeptState {
 export interface RepairPlan {
   /** See `nameRun`. */
   readonly run: string;
-  readonly kind: (typeof repairKinds)[number];
+  readonly kind: RepairKind;
   /** The hosts that it repairs. */
   readonly targets: readonly string[];
   /** The names and addresses of the machines that the user has declared gone. */
@@ -24,10 +25,8 @@ export interface RepairPlan {
   readonly kept?: KeptState;
   /** With `kept`: the highest revision that the data or a member had when the plan was made. */
   readonly seenRevision?: number;
-  /** True if it discards what clients can have written to an empty cluster. */
-  readonly discardsFounder?: boolean;
-  /** The hosts whose members require a second run. Such a plan has no verification, which could only time out. */
-  readonly postponed?: readonly string[];
+  /** The hosts whose members can have writes that the others lack. */
+  readonly discards?: readonly string[];
   /** Stops nothing. If it is interrupted, the next run makes a new plan. */
   readonly preparation: readonly NodeStep[];
   /** The conditions, which are checked right before the first change, also by a run that continues. */

@@ -9,8 +9,7 @@ import type { NodeSetup } from '../nodes/nodeSetup';
 import type { NodeStep } from '../nodes/nodeStep';
 import type { NodeShell, ScriptResult } from './nodeShell';
 import { type EarlierRepair, formatJournal, type JournalMark, journalFile } from './repairJournal';
-import { listNodes, type PlanPart, type RepairPlan } from './repairPlan';
-import { type Machine, readJournal } from './surveyMachine';
+import { listNodes, type PlanPart, planParts, type RepairPlan } from './repairPlan';
 
 export interface PlannedStep {
   readonly part: PlanPart;
@@ -23,8 +22,8 @@ export interface RepairRun {
   readonly steps: readonly PlannedStep[];
   /** False if the nodes have the plan in their journals. */
   readonly isNew: boolean;
-  /** By the hosts in the plan. */
-  readonly machines: ReadonlyMap<string, Machine>;
+  /** For each host in the plan, the host under which it is reached now, and what its journal was when it was observed. */
+  readonly nodes: ReadonlyMap<string, { readonly host: string; readonly journal: string }>;
 }
 
 export interface RepairFailure {
@@ -50,11 +49,40 @@ export function selectSteps(plan: RepairPlan, parts: readonly PlanPart[], done =
   return parts.flatMap(part => plan[part].map(step => ({ part, step }))).slice(done);
 }
 
-/** Returns the steps that finish an interrupted repair. */
-export function selectRemainingSteps({ plan, state, finalStepsDone }: EarlierRepair): readonly PlannedStep[] {
-  return state === 'reversible'
-    ? selectSteps(plan, ['guards', 'reversible', 'final', 'verification'])
-    : selectSteps(plan, ['final', 'verification'], Math.min(finalStepsDone, plan.final.length));
+/**
+ * Returns the steps that finish an interrupted repair.
+ * @param isObsolete True if the cluster is healthy, because somebody has repaired it in the meantime.
+ */
+export function selectRemainingSteps(
+  { plan, state, finalStepsDone }: EarlierRepair,
+  isObsolete = false,
+): readonly PlannedStep[] {
+  const steps =
+    state === 'reversible'
+      ? selectSteps(plan, ['guards', 'reversible', 'final', 'verification'])
+      : selectSteps(plan, ['final', 'verification'], Math.min(finalStepsDone, plan.final.length));
+  // An API server can work with what it has cached of the former data, so its restart is never omitted.
+  const isHarmless = ({ part, step }: PlannedStep) =>
+    part === 'verification' || (step.kind === 'restartKubernetes' && state === 'final');
+  return isObsolete ? steps.filter(isHarmless) : steps;
+}
+
+/** The content of the journals, by the hosts under which their nodes are reached. */
+export type Journals = ReadonlyMap<string, string>;
+
+export function beginRun(plan: RepairPlan, journals: Journals): RepairRun {
+  const nodes = [...listNodes(plan).keys()].map(host => [host, { host, journal: journals.get(host) ?? '' }] as const);
+  const parts = planParts.filter(part => part !== 'undo');
+  return { plan, steps: selectSteps(plan, parts), isNew: true, nodes: new Map(nodes) };
+}
+
+export function continueRun(
+  { plan, hosts }: EarlierRepair,
+  steps: readonly PlannedStep[],
+  journals: Journals,
+): RepairRun {
+  const nodes = [...hosts].map(([planned, host]) => [planned, { host, journal: journals.get(host) ?? '' }] as const);
+  return { plan, steps, isNew: false, nodes: new Map(nodes) };
 }
 
 /**
@@ -62,17 +90,30 @@ export function selectRemainingSteps({ plan, state, finalStepsDone }: EarlierRep
  * @throws EtcdscopeError if a node cannot be locked, before anything is changed.
  */
 export async function runRepair(run: RepairRun, options: RepairOptions): Promise<RepairFailure | undefined> {
+  return withLocks(run.nodes, options, shells => new LockedRun(run, shells).runSteps(options), { index: -1 });
+}
+
+/**
+ * Runs a function while it holds the locks of some nodes.
+ * @param outdated The result if a journal has changed since it was observed.
+ */
+export async function withLocks<T>(
+  nodes: RepairRun['nodes'],
+  { lockNode }: Pick<RepairOptions, 'lockNode'>,
+  use: (shells: ReadonlyMap<string, NodeShell>) => Promise<T>,
+  outdated: T,
+): Promise<T> {
   const shells = new Map<string, NodeShell>();
   try {
     // One at a time, because ssh can ask for a password.
-    for (const [host, { node, journal }] of run.machines) {
-      const shell = await options.lockNode(node.host);
-      shells.set(host, shell);
-      if ((await readJournal(shell)) !== journal) {
-        return { index: -1 };
+    for (const [planned, { host, journal }] of nodes) {
+      const shell = await lockNode(host);
+      shells.set(planned, shell);
+      if ((await shell.run(`[ ! -e ${journalFile} ] || cat ${journalFile}`)).output.trim() !== journal) {
+        return outdated;
       }
     }
-    return await new LockedRun(run, shells).runSteps(options);
+    return await use(shells);
   } finally {
     await Promise.all([...shells.values()].map(shell => shell.close()));
   }
@@ -131,6 +172,9 @@ class LockedRun {
     await (step.kind === 'upload' && isNew
       ? upload(step, plan.run, shell)
       : expectSuccess(runNodeStep(step, plan.run, shell)));
+    if (part === 'reversible') {
+      await this.mark(`reversible-${plan.reversible.indexOf(step) + 1}`);
+    }
     if (part === 'final') {
       await this.mark(`${plan.final.indexOf(step) + 1}`);
     }

@@ -75,7 +75,10 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed, Diagnos
           return more && diagnose(joined(content.diagnostics, more)).then(result => change(result.content));
         }
         case 'planRepair':
-          return vscode.commands.executeCommand(commands.repair, { hosts: content.diagnostics.hosts });
+          return vscode.commands.executeCommand(commands.repair, {
+            ...button[about],
+            hosts: content.diagnostics.hosts,
+          });
         case 'planRebuild': {
           const paths = content.diagnostics.paths ?? [];
           const areDirectories = await Promise.all(paths.map(isDataDirectory));

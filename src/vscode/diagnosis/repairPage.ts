@@ -7,7 +7,7 @@ import {
   type RepairProgress,
   repairCapability,
 } from '../../capabilities/diagnosis';
-import { list, optional, record, text } from '../../core/base/shape';
+import { flag, list, optional, record, text } from '../../core/base/shape';
 import { shortened } from '../../report/messageText';
 import { openNodes } from '../../sources/nodes/openNodes';
 import { programTools } from '../shared/connections/remotePrompts';
@@ -23,7 +23,15 @@ type RepairTabs = ChangeTabs<Request, RepairProgress, RepairButton>;
 
 /** The id of its one tab. No connection can have it. */
 const tabId = ':repair';
-const targetShape = record({ hosts: optional(list(text(), 20)), from: optional(text()) });
+const names = optional(list(text(), 20));
+const targetShape = record({
+  hosts: names,
+  gone: names,
+  replace: names,
+  from: optional(text()),
+  undo: optional(flag),
+  abandon: optional(flag),
+});
 const { title } = repairCapability;
 
 export function createRepairTabs(services: Services): RepairTabs {
@@ -33,7 +41,7 @@ export function createRepairTabs(services: Services): RepairTabs {
     plan: (_id, request) => planRepair(services, request),
     // After a success, the same request would restore the backup again.
     requestAgain: async (_id, last) =>
-      last?.run?.outcome?.level === 'good' ? { hosts: last.request.hosts } : last?.request,
+      last?.run?.outcome && last.run.outcome.level !== 'bad' ? { hosts: last.request.hosts } : last?.request,
     ask: async (button, _id, request) => {
       const changed = await questions[button.id](request);
       return changed && { ...request, ...changed };
@@ -43,16 +51,16 @@ export function createRepairTabs(services: Services): RepairTabs {
 
 /**
  * Shows the plan of a repair. While one is being carried out, shows its progress instead.
- * @param target Can have the `hosts`, and the backup to restore as `from`.
+ * @param target Can have the `hosts`, and the options of the command.
  */
 export async function showRepair(tabs: RepairTabs, target: unknown): Promise<void> {
   if (tabs.showRunning(tabId)) {
     return;
   }
-  const { hosts: given, from } = targetShape(target) ? target : {};
+  const { hosts: given, gone, replace, from, undo, abandon } = targetShape(target) ? target : {};
   const hosts = given?.length ? given : await askForHosts(title);
   if (hosts) {
-    await tabs.plan(tabId, { hosts, from });
+    await tabs.plan(tabId, { hosts, gone, replace, from, undo, abandon });
   }
 }
 
@@ -81,17 +89,29 @@ const questions: Readonly<Record<RepairButton['id'], (request: Request) => Promi
     const hosts = await askForHosts(title, known);
     return hosts && { hosts };
   },
-  gone: async ({ gone = [] }) => {
-    const answer = await showInputBox({
-      title,
-      prompt: l10n.t('The members whose machines are lost for good, with commas.'),
-      value: gone.join(),
-    });
-    return answer === undefined ? undefined : { gone: answer.split(/[\s,]+/).filter(Boolean) };
+  gone: async request => {
+    const gone = await askForMembers(
+      l10n.t('The members whose machines are lost for good or were reset, or that have never started.'),
+      request.gone,
+    );
+    return gone && { gone };
+  },
+  replace: async request => {
+    const replace = await askForMembers(
+      l10n.t('The members that have different data, or were removed.'),
+      request.replace,
+    );
+    return replace && { replace };
   },
   from: async () => {
     const [file] = await showFileDialog({ kind: 'open', title, openLabel: l10n.t('Plan a Restore…') });
-    return file && { from: file.fsPath, undo: false };
+    return file && { from: file.fsPath, undo: false, abandon: false };
   },
-  undo: async () => ({ undo: true }),
+  undo: async () => ({ undo: true, abandon: false, from: undefined }),
+  abandon: async () => ({ abandon: true, undo: false, from: undefined }),
 };
+
+async function askForMembers(prompt: string, known: readonly string[] = []): Promise<string[] | undefined> {
+  const answer = await showInputBox({ title, prompt, value: known.join() });
+  return answer?.split(/[\s,]+/).filter(Boolean);
+}

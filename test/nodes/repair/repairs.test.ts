@@ -3,6 +3,7 @@ import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   allHosts,
+  changeValue,
   corruptDatabase,
   emptyAsFollower,
   etcdctl,
@@ -67,10 +68,10 @@ describe('etcdscope repair on real nodes', function () {
     await nodes.on('cp1', 'ip route add unreachable 10.77.0.13');
     await repair('--ssh cp1 --gone stranger@cp3 --yes --confirm cp1', refused('cp3 still answers'));
     await nodes.on('cp1', 'ip route del unreachable 10.77.0.13');
-    await nodes.on('cp2', corruptDatabase);
-    await repair(allHosts, refused('Replace the data of cp2.*Nothing was changed'));
+    await nodes.on('cp2', changeValue);
+    await repair(`${allHosts} --replace cp2 --yes`, refused('cp2 has different data.*--confirm=cp2'));
     await onAll('[ ! -e /var/lib/etcdscope ]');
-    await repair(`${allHosts} --yes`, repaired);
+    await repair(`${allHosts} --replace cp2 --yes --confirm cp2`, repaired);
     await nodes.on('cp1', emptyAsFollower);
     // The kubelet first waits 34 s for its API server. A repair refuses a member that starts while it is examined.
     await nodes.on(
@@ -93,24 +94,25 @@ describe('etcdscope repair on real nodes', function () {
     await nodes.reset(3);
     await nodes.on('desk', 'etcdscope snapshot save /root/backup.db --ssh cp1; kubectl create namespace later');
     const restore = `${allHosts} --from /root/backup.db --yes --confirm cp1`;
-    await interrupt(restore, 'Stop etcd (cp3)');
+    await interrupt(restore, 'Change the settings');
+    assert.match(await nodes.on('desk', `etcdscope diagnose ${allHosts} || true`), /✕ A restore from .* --undo/s);
     await repair(`${allHosts} --undo --yes`, /is undone.*exit 0$/s);
     await nodes.on('cp1', untilKubectlWrites);
     assert.match(await listNamespaces(), /later/);
-    await interrupt(restore, 'Start etcd (cp2)');
+    await interrupt(restore, 'Wait until the member serves');
     await repair(`${allHosts} --undo --yes`, refused('past the point'));
+    await repair(`${allHosts} --abandon`, refused('What Stays Changed.*cp1 has the restored data'));
     await repair(restore, repaired);
     assert.doesNotMatch(await listNamespaces(), /later/);
     await repair(restore, refused('already restored.*--confirm=cp1-again'));
 
     await nodes.on('cp1', `${foundEmptyCluster}; until ${etcdctl} endpoint health; do sleep 1; done`);
-    await repair(`${allHosts} --yes`, refused('empty cluster of cp1.*--confirm=cp1'));
-    await repair(`${allHosts} --yes --confirm cp1`, repaired);
+    await repair(`${allHosts} --yes --confirm cp1`, new RegExp(`Whatever only cp1 has.*${repaired.source}`, 's'));
     await nodes.on(
       'cp3',
       `${etcdctl} snapshot save /root/own.db; ${whileDown(restoreAlone)}; until ${etcdctl} put /a b; do sleep 1; done`,
     );
-    await repair(`${allHosts} --yes --confirm cp1`, refused('Two sets of data compete.*cp1, cp2.*cp3'));
+    await repair(`${allHosts} --yes --confirm cp3`, refused('Nothing was changed.*--replace cp3'));
 
     await nodes.on('cp2', `mv ${manifest} /etc/kubernetes`);
     await onAll(`systemctl stop kubelet; ${killEtcd}; rm -r /var/lib/etcd/*`);
@@ -122,7 +124,6 @@ describe('etcdscope repair on real nodes', function () {
     await repair(restore, repaired);
     await nodes.on('cp2', foreignCertificate);
     await nodes.on('cp3', corruptDatabase);
-    await repair(`${allHosts} --yes`, refused('certificates are renewed.*cp3 requires a second repair'));
     await repair(`${allHosts} --yes`, repaired);
   });
 
@@ -139,7 +140,7 @@ describe('etcdscope repair on real nodes', function () {
       await repair('--ssh cp1 --yes', repaired);
     }
     await nodes.on('cp1', whileDown(`sed -i 's/^    - --data-dir/   - --data-dir/' ${manifest}`));
-    await repair('--ssh cp1 --yes', refused('does not carry out.*On cp1, as root'));
+    await repair('--ssh cp1 --yes --all', refused('does not carry out.*On cp1, as root'));
   });
 
   it('replaces a member and restores a backup under systemd', async () => {
@@ -161,7 +162,7 @@ describe('etcdscope repair on real nodes', function () {
     await repair(`${allHosts} --yes`, /Repaired.*exit 0$/s);
     await expectValue('later');
     const restore = `${allHosts} --from /share/unit.db --yes --confirm cp1`;
-    await interrupt(restore, 'Stop etcd (cp2)');
+    await interrupt(restore, 'Stop etcd');
     await onAll(startUnit);
     await nodes.on('cp1', 'until /share/etcdctl put /key served; do sleep 1; done');
     await nodes.on('cp3', 'systemctl stop etcd');

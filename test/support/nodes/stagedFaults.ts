@@ -11,6 +11,10 @@ export const whileDown = (commands: string) =>
 export const corruptDatabase = whileDown(
   'dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc',
 );
+/** A member maps its database into memory, so it serves the changed value at once. */
+export const changeValue = `${etcdctl} put /changed MARKED-VALUE; until grep -qa MARKED-VALUE /var/lib/etcd/member/snap/db; do sleep 0.2; done
+  for offset in $(grep -boa MARKED-VALUE /var/lib/etcd/member/snap/db | cut -d: -f1); do
+    printf X | dd of=/var/lib/etcd/member/snap/db bs=1 seek=$offset conv=notrunc; done`;
 export const fillQuota = (client: string) =>
   `until ${client} put /a 1; do sleep 1; done; while head -c 500000 /dev/zero | tr '\\0' a | ${client} put /filler; do :; done`;
 

@@ -3,8 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
 import { LogReader } from '../../../src/core/diagnosis/logs/logReader';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { diagnoseTexts, filesOfCase } from '../../support/troubleCases';
+import { diagnoseTexts, filesOfCase, printDiagnosis } from '../../support/troubleCases';
 import { skipOnWindows } from '../../support/windows';
 
 const line = (level: string, msg: string, fields: object = {}) =>
@@ -63,7 +62,7 @@ describe('the diagnosis of hostile logs', () => {
       file,
       text.replaceAll('https://', 'https://bob:swordfish@').replaceAll('"name":"cp-2"', '"name":"--learner"'),
     ]);
-    const report = textOfReport(diagnoseCapability.report(await diagnoseTexts(Object.fromEntries(hostile))));
+    const report = printDiagnosis(await diagnoseTexts(Object.fromEntries(hostile)));
     assert.deepEqual([/member add MEMBER_NAME /.test(report), report.includes('swordfish')], [true, false]);
   });
 
@@ -77,7 +76,7 @@ describe('the diagnosis of hostile logs', () => {
     for (const text of log) {
       const diagnosis = await diagnoseTexts({ text });
       assert.equal([...diagnosis.causes, ...diagnosis.symptoms].length, 1);
-      assert.doesNotMatch(textOfReport(diagnoseCapability.report(diagnosis)), /swordfish/);
+      assert.doesNotMatch(printDiagnosis(diagnosis), /swordfish/);
     }
   });
 

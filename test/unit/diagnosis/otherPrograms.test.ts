@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
-import { diagnoseCapability } from '../../../src/capabilities/diagnosis/diagnoseCapability';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { diagnoseTexts, type Texts } from '../../support/troubleCases';
+import { diagnoseTexts, printDiagnosis, type Texts } from '../../support/troubleCases';
 
 const json = (level: string, ts: string, msg: string, fields: object = {}) =>
   JSON.stringify({ level, ts, msg, ...fields });
@@ -13,7 +11,7 @@ const dialError = (error: string) =>
   `[core] grpc: addrConn.createTransport failed to connect to {Addr: "localhost:2379"}. Err: ${error}`;
 const refused = dialError('dial tcp [::1]:2379: connect: connection refused');
 
-const reportOn = async (texts: Texts) => textOfReport(diagnoseCapability.report(await diagnoseTexts(texts)));
+const reportOn = async (texts: Texts) => printDiagnosis(await diagnoseTexts(texts));
 const reportOf = (...lines: readonly string[]) => reportOn({ paste: lines.join('\n') });
 
 describe('the lines of the programs around etcd', () => {

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { textOfReport } from '../../../src/report/writers/reportText';
-import { diagnoseTexts } from '../../support/troubleCases';
+import { diagnoseTexts, printDiagnosis } from '../../support/troubleCases';
 
 const json = (level: string, msg: string, fields: object = {}, indent = 0) =>
   JSON.stringify({ level, ts: '2026-12-26T12:00:00Z', msg, ...fields }, null, indent);
 const reportOf = async (...lines: readonly string[]) =>
-  textOfReport(diagnoseCapability.report(await diagnoseTexts({ 'Downloads/notes.txt': lines.join('\n') })));
+  printDiagnosis(await diagnoseTexts({ 'Downloads/notes.txt': lines.join('\n') }));
 
 describe('the diagnosis of a few pasted lines', () => {
   it('reads them without their times, and formatted by jq', async () => {

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { textOfReport } from '../../../src/report/writers/reportText';
 import { makeCertificates } from '../../support/etcd/certificates';
-import { diagnoseTexts, filesOfCase, type Texts, truths } from '../../support/troubleCases';
+import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '../../support/troubleCases';
 
 const idsOf = async (texts: Texts, now?: string) => (await diagnoseTexts(texts, now)).causes.map(({ id }) => id).sort();
 const reportOf = async (name: string) =>
-  textOfReport(diagnoseCapability.report(await diagnoseTexts(await filesOfCase(name), truths[name]?.now)));
+  printDiagnosis(await diagnoseTexts(await filesOfCase(name), truths[name]?.now));
 const isLog = (name: string) => /\.log$|journal/.test(name);
 
 /** Returns the files of a case with the text of each log changed. */
@@ -35,7 +34,7 @@ describe('the diagnosis of recorded cases', () => {
       await reportOf('case-10'),
       /▲ etcd1 is slow, and etcdscope does not recognize why\n.*dump of its \/metrics/s,
     );
-    assert.match(await reportOf('case-44'), /▲ 127\.0\.15\.23 is down, .*\n +Running, with a leader: etcd-1/);
+    assert.match(await reportOf('case-44'), /✕ 127\.0\.15\.23 is down, .*\n +Running, with a leader: etcd-1/);
     assert.match(await reportOf('case-08'), /✕ Probably: The whole process of cp-2 pauses/);
   });
 
@@ -82,11 +81,11 @@ describe('the diagnosis of recorded cases', () => {
 
   it('changes the unit that the journal names, and guesses none', async () => {
     const renamed = await changed('case-14', log => log.replaceAll('etcd.service', 'etcd-events.service'));
-    const ofEvents = textOfReport(diagnoseCapability.report(await diagnoseTexts(renamed)));
+    const ofEvents = printDiagnosis(await diagnoseTexts(renamed));
     assert.match(ofEvents, /systemctl stop etcd-events /);
     assert.doesNotMatch(ofEvents, /systemctl \S+ etcd /);
     const logs = Object.entries(await filesOfCase('case-52')).filter(([file]) => isLog(file));
-    const report = textOfReport(diagnoseCapability.report(await diagnoseTexts(Object.fromEntries(logs))));
+    const report = printDiagnosis(await diagnoseTexts(Object.fromEntries(logs)));
     assert.match(report, /Replace UNIT_NAME everywhere first.*systemctl stop UNIT_NAME/s);
   });
 

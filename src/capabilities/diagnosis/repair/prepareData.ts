@@ -2,21 +2,19 @@
 
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import * as l10n from '@vscode/l10n';
 import { throwIfUnexpected } from '../../../core/base/errors';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { findEncryptionConfiguration } from '../../../core/nodes/drivers/controlPlaneSteps';
 import { writeScript } from '../../../core/nodes/nodeScript';
+import type { NodeSetup } from '../../../core/nodes/nodeSetup';
 import { chooseRevision } from '../../../core/nodes/planRestore';
-import { findApiServers, type PreparedData } from '../../../core/repair/planRepair';
-import {
-  isFounder,
-  listHosts,
-  type RepairRefusal,
-  refuse,
-  type Situation,
-  withMembers,
-} from '../../../core/repair/situation';
-import type { Machine } from '../../../core/repair/surveyMachine';
+import type { Machine } from '../../../core/repair/machine';
+import { hasSurvivingFiles } from '../../../core/repair/nextAction';
+import { findApiServers } from '../../../core/repair/observeCluster';
+import { hasState, isOnNode, listHosts, type ObservedMember } from '../../../core/repair/observedCluster';
+import type { PreparedData } from '../../../core/repair/planRepair';
+import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
 import { isCertain, type RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import type { ReportFinding } from '../../../report/reportView';
@@ -26,7 +24,8 @@ import { rebuildView } from '../../backups/rebuild/rebuildView';
 import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
 import { timeOfRevision } from '../../history/revisionTimes';
 import type { SurvivingFiles } from '../../source';
-import type { Survey } from './surveyNodes';
+import { listNames } from './repairCommand';
+import type { NodeSession, Survey } from './surveyNodes';
 
 export interface RebuiltData extends PreparedData {
   /** What is not certain about it. */
@@ -35,42 +34,51 @@ export interface RebuiltData extends PreparedData {
   readonly isOfOtherCluster: boolean;
 }
 
-export async function prepareBackup(survey: Survey, path: string): Promise<RebuiltData | RepairRefusal> {
-  const { access, signal } = survey;
+export async function prepareBackup(
+  session: NodeSession,
+  survey: Survey,
+  path: string,
+): Promise<RebuiltData | RepairRefusal> {
+  const { access, signal } = session;
   return access.withSurvivingFiles([path], signal, async survivingFiles => {
     const account = await rebuildSnapshot(survivingFiles.sources, { signal });
     const isCorrupted = account.databases.some(({ digest, isCorrupted }) => digest === 'wrong' || isCorrupted);
     return isCorrupted
       ? refuse('corruptedBackup', path)
-      : writeData(survey, survivingFiles, account, (await stat(path)).mtimeMs);
+      : writeData(session, survey, survivingFiles, account, (await stat(path)).mtimeMs);
   });
 }
 
 /** Takes the newest data of all machines. Its last requests are included, because the lost leader can have confirmed them. */
 export async function prepareSurvivors(
+  session: NodeSession,
   survey: Survey,
-  { machines, broken }: Situation,
+  members: readonly ObservedMember[],
 ): Promise<RebuiltData | RepairRefusal> {
-  const { access, signal } = survey;
-  const sources = new Map<string, Machine>();
-  for (const machine of withMembers(machines).filter(each => !isFounder(each))) {
-    const path = await (broken.includes(machine)
-      ? copyIfReadable(survey, machine)
-      : access.copyData(machine.node, signal));
+  const { access, signal } = session;
+  session.announce(l10n.t('Reading the data that is left on {0}…', listNames(listHosts(members))));
+  const sources = new Map<string, string>();
+  for (const member of members.filter(isOnNode).filter(hasSurvivingFiles)) {
+    const { setup } = member.node;
+    const path = hasState(member, 'withoutData')
+      ? await copyIfReadable(session, setup)
+      : await access.copyData(setup, signal);
     if (path !== undefined) {
-      sources.set(path, machine);
+      sources.set(path, setup.host);
     }
   }
   if (sources.size === 0) {
-    return refuse('noData', ...listHosts(withMembers(machines)));
+    return refuse('noData', ...listHosts(members));
   }
-  const writtenAt = Math.max(...[...sources.values()].map(each => each.writtenAt ?? each.profile.probedAt));
+  const copied = survey.machines.filter(({ node }) => [...sources.values()].includes(node.host));
+  const writtenAt = Math.max(...copied.map(({ profile }) => profile.writtenAt ?? profile.probedAt));
   return access.withSurvivingFiles([...sources.keys()], signal, async found => {
     const survivingFiles = {
       ...found,
-      sources: found.sources.map(each => ({ ...each, name: sources.get(each.name)?.node.host ?? each.name })),
+      sources: found.sources.map(each => ({ ...each, name: sources.get(each.name) ?? each.name })),
     };
     return writeData(
+      session,
       survey,
       survivingFiles,
       await rebuildSnapshot(survivingFiles.sources, { signal, includesUncommitted: true }),
@@ -80,7 +88,7 @@ export async function prepareSurvivors(
 }
 
 /** Returns undefined if a broken member has no keys left. A failure of the connection or of this machine is no such case. */
-async function copyIfReadable({ access, signal }: Survey, { node }: Machine): Promise<string | undefined> {
+async function copyIfReadable({ access, signal }: NodeSession, node: NodeSetup): Promise<string | undefined> {
   try {
     const path = await access.copyData(node, signal);
     const { keys, log } = await access.withSurvivingFiles([path], signal, ({ sources }) =>
@@ -98,15 +106,16 @@ async function copyIfReadable({ access, signal }: Survey, { node }: Machine): Pr
 
 /** @param fileTime When the sources were written, for data without Leases of Kubernetes. */
 async function writeData(
-  survey: Survey,
+  session: NodeSession,
+  { cluster, machines }: Survey,
   survivingFiles: SurvivingFiles,
   { revision }: RebuildAccount,
   fileTime: number,
 ): Promise<RebuiltData | RepairRefusal> {
-  const { access, diagnosis, signal } = survey;
+  const { access, signal } = session;
   const names = survivingFiles.sources.map(({ name }) => name);
-  const known = Math.max(revision, ...diagnosis.cluster.members.map(({ answer }) => Number(answer?.revision ?? 0)));
-  const file = join(access.folder, 'restore.db');
+  const known = Math.max(revision, cluster.revision);
+  const file = join(access.folder, `restore-${Date.now()}.db`);
   const bump = chooseRevision(BigInt(known), Date.now()) - BigInt(revision);
   const account = await rebuildSnapshot(survivingFiles.sources, {
     path: file,
@@ -116,7 +125,7 @@ async function writeData(
   });
   const snapshot = await access.openSnapshot(file, signal);
   try {
-    const apiServers = findApiServers(survey);
+    const apiServers = findApiServers(machines);
     const content = await inspectBackup(snapshot, signal);
     const { hasKubernetes, samples } = content;
     if (account.keys.total === 0 || (apiServers.length > 0 && !hasKubernetes)) {
@@ -130,7 +139,7 @@ async function writeData(
       isCertain: isCertain(account),
     });
     return (
-      (await checkEncryptionKeys(survey, apiServers, samples)) ?? {
+      (await checkEncryptionKeys(session, apiServers, samples)) ?? {
         file,
         minRevision: BigInt(account.revision) + bump,
         needs: { bytes: (await stat(file)).size, release: account.release, keyNames: [...samples.keys()] },
@@ -139,13 +148,9 @@ async function writeData(
           keys: account.keys.total,
           time: Math.round((await findTime(survivingFiles, revision, signal)) ?? fileTime),
         },
-        members: account.members.map(({ name = '', peerUrls: [peerUrl = ''], isLearner }) => ({
-          name,
-          peerUrl,
-          isLearner,
-        })),
+        members: account.members.map(({ name = '', peerUrls: [peerUrl = ''] }) => ({ name, peerUrl })),
         findings: sections.flatMap(({ findings = [] }) => findings.map(withoutButtons)),
-        isOfOtherCluster: apiServers.some(({ authority }) => isOtherAuthority(content, authority)),
+        isOfOtherCluster: apiServers.some(({ authority = '' }) => isOtherAuthority(content, authority)),
       }
     );
   } finally {
@@ -169,15 +174,14 @@ async function findTime(
 
 /** A key can have its former name and a new secret, so each is tried. The configuration stays in memory. */
 async function checkEncryptionKeys(
-  { shells }: Survey,
+  { openShell }: NodeSession,
   apiServers: readonly Machine[],
   samples: EncryptedSamples,
 ): Promise<RepairRefusal | undefined> {
   for (const { node } of samples.size > 0 ? apiServers : []) {
-    const read = await shells
-      .get(node.host)
-      ?.run(writeScript(node, '', [...findEncryptionConfiguration, 'cat "$keys"']));
-    const missing = read?.isSuccess
+    const shell = await openShell(node.host);
+    const read = await shell.run(writeScript(node, '', [...findEncryptionConfiguration, 'cat "$keys"']));
+    const missing = read.isSuccess
       ? await findMissingKeys(samples, parseEncryptionConfiguration(read.output))
       : [...samples.keys()];
     if (missing.length > 0) {

@@ -1,44 +1,48 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
-import { runRepair } from '../../../core/repair/runRepair';
-import { refuse } from '../../../core/repair/situation';
+import { planCourse, predictEffect } from '../../../core/repair/nextAction';
+import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
+import { continueRun, type RepairRun, selectSteps } from '../../../core/repair/runRepair';
 import type { ReportView } from '../../../report/reportView';
 import { type Capability, field, inputOf } from '../../capability';
 import type { ApplyContext } from '../../clusterChange';
-import {
-  type ChangeButton,
-  isPlanTooOld,
-  type LongChange,
-  type LongOutcome,
-  type RunObserver,
-  tooOldOutcome,
-} from '../../longChange';
+import { type ChangeButton, isPlanTooOld, type LongChange, type LongOutcome, tooOldOutcome } from '../../longChange';
 import type { NodeAccess } from '../../nodeAccess';
-import { type ChosenRun, decideRepair } from './decideRepair';
+import { abandonRepair, describeAbandoning, planAbandoning } from './abandonChange';
+import { carryOutRepair, isSettled, type RepairProposal, type RunListener, runSteps } from './carryOutRepair';
+import { listSurprises, losesWrites, type PreparedAction, prepareAction } from './prepareAction';
+import { prepareBackup } from './prepareData';
+import { listNames, type RepairRequest } from './repairCommand';
+import { failureOutcome, repairOutcome, undoneOutcome } from './repairOutcomes';
 import {
-  failureOutcome,
-  healthyVerdict,
-  isUndo,
-  listLosses,
+  describeProposal,
+  healthyView,
+  type PlanText,
   planActions,
-  planSections,
   planView,
   progressText,
   type RepairButton,
   type RepairProgress,
   refusalView,
-  repairQuestion,
   runView,
   stepsSections,
-  successOutcome,
 } from './repairView';
-import { type Survey, withSurvey } from './surveyNodes';
+import { type NodeSession, type Survey, surveyNodes, withSession } from './surveyNodes';
 
 const input = inputOf({
   from: field.file(l10n.t('Restores this backup, and discards all that was written after it.')),
-  gone: field.texts(l10n.t('The members whose machines are lost for good, with commas.')),
+  gone: field.texts(
+    l10n.t(
+      'The members to remove, with commas: their machines are lost for good or were reset, or they have never started.',
+    ),
+  ),
+  replace: field.texts(
+    l10n.t('The members that get a new copy of the data, with commas: they have different data, or were removed.'),
+  ),
   undo: field.flag(l10n.t('Takes an interrupted repair back, up to the point that its plan has named.')),
+  abandon: field.flag(l10n.t('Gives an interrupted repair up. Deletes nothing, and lists what stays changed.')),
+  all: field.flag(l10n.t('Also prints each step.')),
 });
 
 export type RepairInput = ShapeType<typeof input>;
@@ -55,19 +59,34 @@ export const repairCapability: Capability<'nodes', RepairInput, RepairChange, Ch
   needs: 'nodes',
   effect: 'changes',
   input,
-  run: (access, { gone = [], ...request }, { signal = new AbortController().signal }) =>
-    withSurvey(access, signal, async survey => {
-      const decision = await decideRepair(survey, { ...request, gone: gone.flatMap(names => names.split(',')) });
-      if (decision === 'healthy') {
-        return withoutSteps(survey, { verdict: healthyVerdict(survey), sections: [] });
-      }
-      return 'reason' in decision ? withoutSteps(survey, refusalView(survey, decision)) : offer(survey, decision);
-    }),
+  run: (access, { gone = [], replace = [], from, undo, abandon }, context) => {
+    const split = (lists: readonly string[]) => lists.flatMap(names => names.split(',')).filter(Boolean);
+    const request = { gone: split(gone), replace: split(replace), from, undo, abandon };
+    return withSession(access, context, async session => {
+      const survey = await surveyNodes(session, request.gone);
+      const planned = await plan(session, survey, request);
+      return 'reason' in planned ? withoutSteps(access, refusalView(survey, planned, request)) : planned;
+    });
+  },
   report: change => change.view(),
 };
 
+async function plan(
+  session: NodeSession,
+  survey: Survey,
+  request: RepairRequest,
+): Promise<RepairChange | RepairRefusal> {
+  if ([request.undo, request.abandon, request.from !== undefined].filter(Boolean).length > 1) {
+    return refuse('conflict');
+  }
+  if (request.abandon) {
+    return offerAbandoning(session, survey, request);
+  }
+  return request.undo ? offerUndo(session, survey, request) : offerRepair(session, survey, request);
+}
+
 function withoutSteps(
-  { access }: Survey,
+  { hosts }: NodeAccess,
   { verdict, sections }: Pick<ReportView, 'verdict' | 'sections'>,
 ): RepairChange {
   return {
@@ -77,60 +96,189 @@ function withoutSteps(
     summary: [],
     plannedAt: Date.now(),
     isRefused: verdict.level === 'bad',
-    view: () => ({ title, facts: [access.hosts.join(', ')], verdict, sections, actions: planActions() }),
+    view: () => ({ title, facts: [hosts.join(', ')], verdict, sections, actions: planActions() }),
   };
 }
 
-async function offer(survey: Survey, chosen: ChosenRun): Promise<RepairChange> {
-  const { run, freeing } = chosen;
-  const marks = await findMarks(survey);
+/** Runs the loop on the observed cluster and its predicted successors, and prepares each action. */
+async function propose(
+  session: NodeSession,
+  survey: Survey,
+  request: RepairRequest,
+): Promise<RepairProposal | RepairRefusal> {
+  const { gap, doubt } = survey.cluster;
+  if (request.from !== undefined && (gap ?? doubt)) {
+    return gap ?? (doubt?.reason === 'system' ? { ...doubt, reason: 'restoreByHand' } : (doubt as RepairRefusal));
+  }
+  const backup = request.from === undefined ? undefined : await prepareBackup(session, survey, request.from);
+  if (backup && 'reason' in backup) {
+    return backup;
+  }
+  const decisions = { gone: request.gone, replace: request.replace, backup: backup?.kept };
+  const proposal = { survey, decisions, given: { gone: request.gone, backup } };
+  const course = planCourse(survey.cluster, decisions);
+  const actions: PreparedAction[] = [];
+  let { cluster } = survey;
+  for (const action of course.actions) {
+    const prepared = await prepareAction(session, survey, cluster, action, proposal.given);
+    if ('reason' in prepared) {
+      return { ...proposal, actions, end: prepared };
+    }
+    actions.push(prepared);
+    cluster = predictEffect(cluster, action);
+  }
+  return { ...proposal, actions, end: course.end };
+}
+
+async function offerRepair(
+  session: NodeSession,
+  survey: Survey,
+  request: RepairRequest,
+): Promise<RepairChange | RepairRefusal> {
+  const { access } = session;
+  const proposal = await propose(session, survey, request);
+  if ('reason' in proposal) {
+    return proposal;
+  }
+  const { actions, end } = proposal;
+  const [first] = actions;
+  if (!first) {
+    if (end !== 'healthy') {
+      return end;
+    }
+    if (isSettled(survey)) {
+      return withoutSteps(access, healthyView(survey, request));
+    }
+    return refuse(survey.diagnosis.causes.length > 0 ? 'byHand' : 'kubectl');
+  }
+  if (first.freeing && !first.freeing.apply) {
+    const { verdict, sections } = first.freeing.view();
+    return withoutSteps(access, { verdict: { ...verdict, level: 'bad' }, sections });
+  }
+  // The person types the name of the machine whose data is given up.
+  const discarded = actions.flatMap(({ run }) => run.plan.discards ?? []);
+  const subject =
+    discarded.length > 0 && !actions.some(({ run }) => run.plan.kept) ? discarded : access.hosts.slice(0, 1);
+  const words = actions.some(losesWrites) ? [...subject, ...actions.flatMap(listSurprises)] : [];
+  return offer(session, survey, {
+    ...describeProposal(proposal, request),
+    confirmLabel: title,
+    textForLoss: words.join('-'),
+    runs: actions.map(({ run }) => run),
+    effects: first.freeing?.effects,
+    carryOut: async (running, context) =>
+      repairOutcome(await carryOutRepair(running, proposal, context), proposal, request),
+  });
+}
+
+async function offerUndo(
+  session: NodeSession,
+  survey: Survey,
+  { gone }: RepairRequest,
+): Promise<RepairChange | RepairRefusal> {
+  const { earlier, gap, doubt } = survey.cluster;
+  const obstacle = gap ?? doubt;
+  if (obstacle) {
+    return obstacle;
+  }
+  if (!earlier || earlier.state === 'undone') {
+    return refuse('nothingToUndo');
+  }
+  if (earlier.state !== 'reversible' && earlier.state !== 'undo') {
+    return refuse('tooLate');
+  }
+  const missing = earlier.missing.filter(host => !gone.includes(host));
+  if (missing.length > 0) {
+    return refuse('otherNodes', ...missing);
+  }
+  const steps = selectSteps(earlier.plan, ['undo']).filter(({ step }) => earlier.hosts.has(step.node.host));
+  const run = continueRun(earlier, steps, survey.journals);
+  return offer(session, survey, {
+    question: l10n.t('Undo the interrupted repair of {0}?', listNames(earlier.plan.targets)),
+    sections: [],
+    summary: [l10n.t('The members get their former data and settings.')],
+    confirmLabel: l10n.t('Undo Repair'),
+    runs: [run],
+    carryOut: async (running, context) => {
+      const failed = await runSteps(running, run, context);
+      return failed ? failureOutcome(failed) : undoneOutcome();
+    },
+  });
+}
+
+async function offerAbandoning(
+  session: NodeSession,
+  survey: Survey,
+  request: RepairRequest,
+): Promise<RepairChange | RepairRefusal> {
+  const changes = await planAbandoning(session, survey, request.gone);
+  if ('reason' in changes) {
+    return changes;
+  }
+  return offer(session, survey, {
+    ...describeAbandoning(survey, changes),
+    confirmLabel: l10n.t('Abandon Repair'),
+    runs: [],
+    carryOut: running => abandonRepair(running, survey, changes),
+  });
+}
+
+interface Offer extends PlanText, Pick<RepairChange, 'confirmLabel' | 'effects'> {
+  /** What confirms it if it can lose writes. */
+  readonly textForLoss?: string;
+  readonly runs: readonly RepairRun[];
+  carryOut(session: NodeSession, context: ApplyContext & RunListener): Promise<LongOutcome>;
+}
+
+async function offer({ access }: NodeSession, survey: Survey, offered: Offer): Promise<RepairChange | RepairRefusal> {
+  const { question, sections, summary, confirmLabel, textForLoss, runs, effects = [] } = offered;
+  const marks = await findMarks(access, survey);
   if (marks?.readOnly) {
-    return withoutSteps(survey, refusalView(survey, refuse('readOnly', marks.protectedBy ?? '')));
+    return refuse('readOnly', marks.protectedBy ?? '');
   }
-  if (freeing && !freeing.apply) {
-    const { verdict, sections } = freeing.view();
-    return withoutSteps(survey, { verdict: { ...verdict, level: 'bad' }, sections });
-  }
-  const question = repairQuestion(chosen);
-  const confirmLabel = isUndo(run) ? l10n.t('Undo Repair') : title;
-  const sections = planSections(survey, chosen);
   const plannedAt = Date.now();
-  const ofLoss = textForLoss(survey, chosen);
-  const mustType = [marks?.production && marks.protectedBy, ofLoss].filter(Boolean).join('/') || undefined;
-  const plan: ReportView = {
+  const mustType = [marks?.production && marks.protectedBy, textForLoss].filter(Boolean).join('/') || undefined;
+  const report: ReportView = {
     title,
-    facts: [survey.access.hosts.join(', ')],
-    verdict: { level: ofLoss ? 'warning' : 'information', sentence: question, detail: '' },
+    facts: [access.hosts.join(', ')],
+    verdict: { level: textForLoss ? 'warning' : 'information', sentence: question, detail: '' },
     sections,
     actions: [],
   };
+  const steps = runs.flatMap(run => run.steps);
   return {
     plannedAt,
     question,
     confirmLabel,
-    consequences: [...sections, ...stepsSections(run)],
-    effects: [
-      ...(freeing?.effects ?? []),
-      ...run.steps.map(({ step }) => ({ action: step.kind, host: step.node.host })),
-    ],
-    summary: [`${l10n.t('What You Lose')}:`, ...listLosses(survey, chosen)],
+    consequences: [...sections, ...stepsSections({ steps })],
+    effects: [...effects, ...steps.map(({ step }) => ({ action: step.kind, host: step.node.host }))],
+    summary,
     mustType,
     typingPrompt: l10n.t('Type {0} to confirm.', mustType ?? ''),
-    view: state => (state ? runView(plan, run, state) : planView(plan, run, confirmLabel)),
-    apply: async context => {
+    view: state => (state ? runView(report, state) : planView(report, runs, confirmLabel)),
+    apply: async ({ onProgress, ...context }) => {
       if (isPlanTooOld(plannedAt)) {
         return tooOldOutcome();
       }
-      if (!isDeepStrictEqual(await findMarks(survey), marks)) {
+      if (!isDeepStrictEqual(await findMarks(access, survey), marks)) {
         return { level: 'bad', sentence: l10n.t('Nothing was changed: the marks of the connection have changed.') };
       }
-      return carryOut(survey.access, chosen, context);
+      let shown = '';
+      const onStep: RunListener['onStep'] = (run, index, hasEnded) => {
+        onProgress?.({ run, index, hasEnded });
+        const text = hasEnded ? shown : progressText(run, index);
+        if (text !== shown) {
+          context.warn?.(text);
+          shown = text;
+        }
+      };
+      return withSession(access, context, running => offered.carryOut(running, { ...context, onStep }));
     },
   };
 }
 
 /** Returns the strictest marks of the connections that lead to any member. */
-async function findMarks({ access, diagnosis, machines }: Survey) {
+async function findMarks(access: NodeAccess, { diagnosis, machines }: Survey) {
   const endpoints = [
     ...(diagnosis.cluster.main?.members.flatMap(({ clientUrl }) => clientUrl || []) ?? []),
     ...machines.flatMap(({ profile }) => [
@@ -140,42 +288,4 @@ async function findMarks({ access, diagnosis, machines }: Survey) {
   ];
   const all = await Promise.all(access.hosts.map(host => access.findProtection(host, endpoints)));
   return all.find(each => each?.readOnly) ?? all.find(Boolean);
-}
-
-/** Returns what confirms a run that can lose writes: the first host. A surprise adds a word, so that a prepared command does not pass. */
-function textForLoss({ access }: Survey, { run, data, repeats, notAsked = [] }: ChosenRun): string | undefined {
-  const { kept, discardsFounder } = run.plan;
-  if (!(kept || discardsFounder) || !run.steps.some(({ part }) => part === 'reversible')) {
-    return undefined;
-  }
-  const words = [
-    access.hosts[0],
-    notAsked.length > 0 && 'not-asked',
-    data?.isOfOtherCluster && 'other-cluster',
-    data?.findings.some(({ level }) => level === 'bad') && 'incomplete',
-    repeats && `again-${repeats}`,
-  ];
-  return words.filter(Boolean).join('-');
-}
-
-async function carryOut(
-  access: NodeAccess,
-  { run, freeing }: ChosenRun,
-  { onProgress, ...context }: ApplyContext & RunObserver<RepairProgress>,
-): Promise<LongOutcome> {
-  const { signal = new AbortController().signal, warn } = context;
-  const freed = await freeing?.apply?.(context);
-  if (freed?.level === 'bad' || (freed && signal.aborted)) {
-    return freed;
-  }
-  const failure = await runRepair(run, {
-    lockNode: host => access.openShell(host, true, signal),
-    onStep: index => {
-      warn?.(progressText(run, index));
-      onProgress?.({ index, hasEnded: false });
-    },
-  });
-  onProgress?.({ index: failure?.index ?? run.steps.length, hasEnded: true });
-  const outcome = failure ? failureOutcome(run, failure) : successOutcome(run);
-  return freed ? { ...outcome, note: `${freed.sentence} ${outcome.note ?? ''}`.trim() } : outcome;
 }

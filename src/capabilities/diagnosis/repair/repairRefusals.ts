@@ -1,18 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import { stoppedManifests } from '../../../core/nodes/drivers/controlPlaneSteps';
-import { journalFile } from '../../../core/repair/repairJournal';
-import type { RepairRefusal } from '../../../core/repair/situation';
-import { shortened } from '../../../report/messageText';
+import { hasState, labelPeer } from '../../../core/repair/observedCluster';
+import type { RepairRefusal } from '../../../core/repair/refusal';
+import { bytesText, shortened } from '../../../report/messageText';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
+import { restorePlanCommand } from '../remedies';
+import { listNames, type RepairRequest } from './repairCommand';
+import type { Survey } from './surveyNodes';
 
-/** Returns why a repair is refused, and what to do. */
-export function describeRefusal({
-  reason,
-  names: all,
-  subject: given = '',
-}: RepairRefusal): readonly [sentence: string, detail: string] {
-  const [names, subject] = [all.map(shortened).sort().join(', '), shortened(given)];
+/** Returns why a repair is refused, and what to do. Without the first, the headline of the diagnosis says it. */
+export function describeRefusal(
+  { reason, names: all, subject: given = '', requiredBytes = 0 }: RepairRefusal,
+  { machines, cluster }: Survey,
+  { from = '' }: RepairRequest,
+): readonly [sentence: string, detail: string] {
+  const names = listNames(all);
+  const subject = shortened(given);
+  const machine = machines.find(({ node }) => node.host === all[0]);
   const byHand = l10n.t('etcdscope does not carry out this repair. Follow the steps below, then run it again.');
   switch (reason) {
     case 'byHand':
@@ -32,7 +37,7 @@ export function describeRefusal({
     case 'restoreByHand':
       return [
         l10n.t('etcdscope restores only the static Pod of kubeadm and the unit etcd, and {0} has neither', names),
-        l10n.t('This command prints the steps: {0}', given),
+        l10n.t('This command prints the steps: {0}', machine ? restorePlanCommand(machine.node, shellWord(from)) : ''),
       ];
     case 'moved':
       return [
@@ -66,7 +71,7 @@ export function describeRefusal({
       ];
     case 'unreached':
       return [
-        l10n.t('No etcd could be checked on {0}', names),
+        names ? l10n.t('No etcd could be checked on {0}', names) : l10n.t('No machine could be checked'),
         l10n.t('Name each control plane node with --ssh. That requires root or sudo.'),
       ];
     case 'twins':
@@ -74,31 +79,66 @@ export function describeRefusal({
         l10n.t('{0} have the same peer URL', names),
         l10n.t('Name each machine once, and only those of one cluster.'),
       ];
+    case 'conflict':
+      return [l10n.t('--from, --undo and --abandon exclude each other'), l10n.t('Give one of them.')];
+    case 'decideReplacement':
+      return [
+        '',
+        l10n.t(
+          'If the other members have the right data, replace {0}. Its data is set aside. Otherwise, restore all members with --from.',
+          names,
+        ),
+      ];
+    case 'decideRemoval':
+      return [
+        cluster.members.some(member => all.includes(labelPeer(member)) && hasState(member, 'reset'))
+          ? l10n.t('{0} is still a member, but its node was reset', names)
+          : l10n.t('{0} was added as a member, and has never started', names),
+        l10n.t('Remove it from the cluster. The machine can then join again.'),
+      ];
+    case 'needsHost':
+      return [l10n.t('The repair requires the machine of {0}', names), l10n.t('Name it with --ssh too.')];
     case 'competing':
       return [
-        l10n.t('Two sets of data compete, and each can have writes that the other lacks'),
-        l10n.t('Save a snapshot of each, and compare them with etcdscope diff. Then give the right one with --from.'),
+        l10n.t('The members have different data, and no majority shows which is right'),
+        l10n.t(
+          'Start the members that are down. If that decides nothing, save a snapshot of each side, compare them with etcdscope diff, and give the right one with --from.',
+        ),
       ];
     case 'stranger':
       return [
         l10n.t('The cluster has no member with the peer URL of {0}', names),
-        l10n.t(
-          'Name only the machines of one cluster. To bring back a member that was removed, follow the steps below.',
-        ),
+        l10n.t('Name only the machines of its members.'),
       ];
     case 'unaccounted':
       return [
-        l10n.t('The state of {0} is unknown', names),
+        l10n.t('{0} does not answer, and its machine was not checked', names),
         l10n.t(
-          'Start each such machine, and name it with --ssh: it can have the newest data. Only if it is lost for good, name it with --gone {0}.',
-          shellWord(all.map(shortened).sort().join()),
+          'Start each such machine, and name it with --ssh: it can have the newest data. Only if it is lost for good, name it with --gone.',
         ),
       ];
-    case 'unknownGone':
+    case 'notReplaceable':
       return [
-        l10n.t('There is no member {0}', names),
-        l10n.t('For --gone, use a name or an address of these: {0}.', subject),
+        l10n.t('Nothing shows that {0} has wrong data', names),
+        l10n.t(
+          '--replace is for a member that has different data, or was removed. Run this without it to see what this one requires.',
+        ),
       ];
+    case 'noSpace':
+      return [
+        l10n.t('{0} lacks the space for a new copy of the data', names),
+        l10n.t(
+          'It requires {required}, and has {free}. Enlarge its volume, or move other files away. The old data stays there, unless you move the folder member to a different disk.',
+          { required: bytesText(requiredBytes), free: bytesText(machine?.profile.freeBytes ?? 0) },
+        ),
+      ];
+    case 'kubectl': {
+      const { node, kubectl } = machines.find(each => each.kubectl?.isSuccess === false) ?? {};
+      return [
+        l10n.t('All members serve, but kubectl does not work on {0}', shortened(node?.host ?? '')),
+        l10n.t('Check its API server. kubectl says: {0}', shortened(kubectl?.output.trim().split('\n').at(-1) ?? '')),
+      ];
+    }
     case 'notGone':
       return [
         l10n.t('Not gone: {0} still answers', names),
@@ -113,8 +153,8 @@ export function describeRefusal({
       ];
     case 'noMajority':
       return [
-        l10n.t('A member can be replaced only while all others work and are a majority. Check {0}', names),
-        l10n.t('Start or promote each, or name it with --ssh. Only if it is lost for good, name it with --gone.'),
+        l10n.t('The members can be changed only while all others serve. Check {0} first', names),
+        l10n.t('The diagnosis below shows how. Then run this again.'),
       ];
     case 'noData':
       return [
@@ -141,35 +181,33 @@ export function describeRefusal({
         l10n.t('Correct the time first.'),
       ];
     case 'authority':
-      return [
-        l10n.t('A certificate of {0} is not valid, but the CA can be at fault', names),
-        l10n.t(
-          'Check that all nodes have the same /etc/kubernetes/pki/etcd/ca.crt, that it is valid, and that their manifests name the files of kubeadm.',
-        ),
-      ];
+      return ['', l10n.t('The CA can be at fault, so new certificates would not help. Follow the steps below.')];
     case 'journal':
       return [
         l10n.t('The journal of an earlier repair on {0} cannot be read', names),
-        l10n.t(
-          'Use the version of etcdscope that wrote it. To give that repair up, rename {0} on each node.',
-          journalFile,
-        ),
+        l10n.t('Use the version of etcdscope that wrote it, or give that repair up.'),
       ];
     case 'otherNodes':
       return [
         l10n.t('An interrupted repair also requires {0}', names),
         l10n.t(
-          'Start each such machine, and name it with --ssh. If it is lost for good, name it with --gone, beside --undo or --from. To give that repair up, rename {0} on each node.',
-          journalFile,
+          'Start each such machine, and name it with --ssh. If it is lost for good, name it with --gone, beside --undo, --abandon or --from.',
         ),
       ];
     case 'servedSince':
       return [
         l10n.t('The restore {0} was interrupted, and the cluster has probably accepted writes since', names),
-        l10n.t(
-          'Finishing it would discard them. Plan a new restore with --from, or close it with --undo, which puts the former settings back and restarts the API servers.',
-        ),
+        l10n.t('Finishing it would discard them. Give it up, or plan a new restore with --from.'),
       ];
+    case 'partlySwapped':
+      return [
+        l10n.t('Only some members have the restored data, so they would start as two clusters'),
+        cluster.earlier?.state === 'undo'
+          ? l10n.t('Finish it with --undo.')
+          : l10n.t('Finish the repair, or add --undo.'),
+      ];
+    case 'nothingToAbandon':
+      return [l10n.t('No repair is open'), ''];
     case 'undoing':
       return [l10n.t('An undo was interrupted'), l10n.t('Finish it with --undo.')];
     case 'nothingToUndo':
@@ -177,7 +215,7 @@ export function describeRefusal({
     case 'tooLate':
       return [
         l10n.t('The last repair is past the point up to which it can be undone'),
-        l10n.t('Clients can have written since. If it was interrupted, finish it without --undo.'),
+        l10n.t('Clients can have written since. If it was interrupted, finish it, or add --abandon.'),
       ];
     case 'readOnly':
       return [l10n.t("The connection '{0}' marks this cluster as read-only", names), ''];

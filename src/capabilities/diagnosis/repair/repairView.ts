@@ -1,27 +1,20 @@
 /** A repair as a report: its cause, what it loses, and its steps. */
 
 import * as l10n from '@vscode/l10n';
+import { groupBy } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellWord';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
+import { lossesOfData } from '../../../core/diagnosis/finding';
+import type { Member } from '../../../core/diagnosis/knownMember';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { nodeFolder } from '../../../core/nodes/drivers/driver';
-import type { Peer } from '../../../core/nodes/nodeSetup';
+import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
+import { hasState, isNameOf, isOnNode, isSamePeer, labelPeer, listHosts } from '../../../core/repair/observedCluster';
+import type { RepairRefusal } from '../../../core/repair/refusal';
 import type { RepairPlan } from '../../../core/repair/repairPlan';
-import type { PlannedStep, RepairFailure, RepairRun } from '../../../core/repair/runRepair';
-import {
-  findRealAnswer,
-  groupByData,
-  labelPeer,
-  listHosts,
-  lossesOfData,
-  type RepairRefusal,
-  readQuota,
-  withMembers,
-} from '../../../core/repair/situation';
-import type { Machine } from '../../../core/repair/surveyMachine';
+import type { PlannedStep, RepairRun } from '../../../core/repair/runRepair';
 import { buildTable } from '../../../report/buildTable';
 import type { Button, PlainButton } from '../../../report/buttons';
-import { plainSentence } from '../../../report/errors/plainSentence';
 import { bytesText, keysText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import { describeNodeStep } from '../../../report/nodeStepTexts';
 import {
@@ -31,82 +24,145 @@ import {
   type ReportView,
   withoutButtons,
 } from '../../../report/reportView';
-import { goodIfSeen, type Verdict } from '../../../report/verdict';
-import type { ChangeOutcome, Lines } from '../../clusterChange';
+import { goodIfSeen } from '../../../report/verdict';
+import type { Lines } from '../../clusterChange';
 import { utcTimeText } from '../../history/timeSpanTexts';
 import type { ChangeButton, ChangeRun, ChangeView } from '../../longChange';
-import { describeCause, diagnosisView } from '../diagnosisView';
+import { describeCause, describeSymptom, diagnosisView } from '../diagnosisView';
 import { namesOfMembers } from '../remedies';
-import type { ChosenRun } from './decideRepair';
+import type { RepairProposal } from './carryOutRepair';
+import type { PreparedAction } from './prepareAction';
+import { describeAction, listNames, type RepairRequest, writeRepairCommand } from './repairCommand';
 import { describeRefusal } from './repairRefusals';
 import type { Survey } from './surveyNodes';
 
 /** The lines of a failed step that are shown. */
 const maxLines = 4;
 
-const listed = (names: readonly string[]) => names.map(shortened).sort().join(', ');
-const asItems = (lines: Lines) => lines.flatMap(line => (line ? [[line]] : []));
-
-export function healthyVerdict({ machines }: Survey): Verdict {
-  const detail = [
-    l10n.t('All members answer for one cluster, with a leader and without alarms.'),
-    machines.some(({ kubectl }) => kubectl) && l10n.t('kubectl works.'),
-    l10n.t('Nothing was changed.'),
-  ];
-  return { level: 'information', sentence: l10n.t('Nothing to repair'), detail: detail.filter(Boolean).join(' ') };
+export function asItems(lines: Lines): (readonly string[])[] {
+  return lines.flatMap(line => (line ? [[line]] : []));
 }
 
-/** Returns the reason, and what the diagnosis has found. */
-export function refusalView(
-  { diagnosis, machines }: Survey,
-  refusal: RepairRefusal,
+function listSection(title: string, lines: Lines): readonly ReportSection[] {
+  const items = asItems(lines);
+  return items.length > 0 ? [{ title, items }] : [];
+}
+
+/** It repeats the warnings of the diagnosis, such as a disk that is nearly full. */
+export function healthyView(
+  { machines, diagnosis, cluster }: Survey,
+  request: RepairRequest,
 ): Pick<ReportView, 'verdict' | 'sections'> {
-  const [sentence, detail] = describeRefusal(refusal);
-  const { verdict, sections } = diagnosisView(diagnosis, false);
-  const { node, kubectl } = machines.find(each => each.kubectl?.isSuccess === false) ?? {};
-  if (refusal.reason === 'byHand' && diagnosis.causes.length === 0) {
-    const isOnlyKubectl = node && kubectl && verdict.level !== 'bad';
-    const unknown = l10n.t('No cause was found that etcdscope repairs. Nothing was changed.');
-    return {
-      verdict: {
-        level: 'bad',
-        sentence: isOnlyKubectl
-          ? l10n.t('kubectl does not work on {0}', shortened(node.host))
-          : describeSymptom(verdict),
-        detail: `${unknown} ${isOnlyKubectl ? (lastLines(kubectl.output).at(-1) ?? '') : verdict.detail}`,
-      },
-      sections: withoutActions(sections),
-    };
-  }
-  const hasSteps = [
-    'byHand',
-    'obstacle',
-    'system',
-    'setting',
-    'stranger',
-    'unreached',
-    'majorityIntact',
-    'noMajority',
-  ].includes(refusal.reason);
+  const isCompared = cluster.members.length === 1 || [...diagnosis.states.keys()].every(({ answer }) => answer?.hash);
+  const detail = [
+    isCompared
+      ? l10n.t('All members serve the same data, without alarms.')
+      : l10n.t('All members serve, without alarms. Their data could not be compared.'),
+    machines.some(({ kubectl }) => kubectl) && l10n.t('kubectl works.'),
+    ...listUnusedWords({ cluster }, request),
+    l10n.t('Nothing was changed.'),
+  ];
+  const warnings = diagnosis.symptoms.map(symptom => {
+    const { title, advice } = describeSymptom(diagnosis, symptom);
+    return `${title}. ${advice}`;
+  });
   return {
     verdict: {
-      level: 'bad',
-      sentence: sentence || verdict.sentence,
-      detail: `${l10n.t('Nothing was changed.')} ${detail}`.trim(),
+      level: warnings.length > 0 ? 'warning' : 'information',
+      sentence: warnings.length > 0 ? l10n.t('Nothing to repair, but there are warnings') : l10n.t('Nothing to repair'),
+      detail: detail.filter(Boolean).join(' '),
     },
-    sections: [...explainRefusal(refusal, diagnosis, sentence), ...(hasSteps ? withoutActions(sections) : [])],
+    sections: listSection(l10n.t('Warnings'), warnings),
   };
 }
 
-function describeSymptom(verdict: Verdict): string {
-  return verdict.level === 'good' ? l10n.t('Not all members serve') : verdict.sentence;
+/** The same command must work again after it has removed a member, so such a word is no error. */
+function listUnusedWords({ cluster }: Pick<Survey, 'cluster'>, { gone, replace }: RepairRequest): Lines {
+  const unused = [...gone, ...replace].filter(
+    word =>
+      !cluster.members.some(member => isNameOf(word, member) || [member.id, member.node?.setup.host].includes(word)),
+  );
+  return unused.length > 0 && cluster.clusterId !== undefined
+    ? [l10n.t('There is no member {0}.', listNames(unused))]
+    : [];
 }
 
-function explainRefusal(refusal: RepairRefusal, diagnosis: Diagnosis, sentence: string): readonly ReportSection[] {
-  if (refusal.reason === 'competing') {
-    return [competingSection(diagnosis)];
+/** The reasons for which the diagnosis has the next step. */
+const explainedByDiagnosis: readonly RepairRefusal['reason'][] = [
+  'byHand',
+  'obstacle',
+  'authority',
+  'system',
+  'setting',
+  'unreached',
+  'majorityIntact',
+  'noMajority',
+];
+
+/** Returns the command that makes progress after a refusal; undefined if only a person can. */
+function findNextCommand({ machines }: Survey, refusal: RepairRefusal, request: RepairRequest): string | undefined {
+  const decisions = followAdvice(refusal, request);
+  if (decisions) {
+    return writeRepairCommand(machines, { ...request, ...decisions });
   }
-  return sentence ? causeSection(diagnosis) : [];
+  switch (refusal.reason) {
+    case 'journal':
+    case 'servedSince':
+      return writeRepairCommand(machines, { abandon: true });
+    case 'undoing':
+      return writeRepairCommand(machines, { undo: true });
+    case 'partlySwapped':
+    case 'tooLate':
+    case 'nothingToUndo':
+    case 'nothingToAbandon':
+      return writeRepairCommand(machines, {});
+    case 'noData':
+      return writeRepairCommand(machines, { ...request, from: 'BACKUP.db' });
+    default:
+      return undefined;
+  }
+}
+
+function wordRefusal(survey: Survey, refusal: RepairRefusal, request: RepairRequest) {
+  const [own, detail] = describeRefusal(refusal, survey, request);
+  const { verdict } = diagnosisView(survey.diagnosis, false);
+  const sentence = own || (verdict.level === 'good' ? l10n.t('Not all members serve') : verdict.sentence);
+  return { sentence, detail, isOwn: own !== '', command: findNextCommand(survey, refusal, request) };
+}
+
+/** Returns a refusal in a few sentences, for the end of a plan or of a run. */
+export function summarizeRefusal(survey: Survey, refusal: RepairRefusal, request: RepairRequest): string {
+  const { sentence, detail, command } = wordRefusal(survey, refusal, request);
+  if (refusal.reason === 'byHand' && refusal.names.length > 0) {
+    return l10n.t('A person has to check {0}. etcdscope diagnose shows how.', listNames(refusal.names));
+  }
+  const advice = explainedByDiagnosis.includes(refusal.reason)
+    ? l10n.t('etcdscope diagnose shows what to do.')
+    : detail;
+  return [`${sentence}.`, advice, command].filter(Boolean).join(' ');
+}
+
+/** Returns the reason, the next step, and what the diagnosis has found. */
+export function refusalView(
+  survey: Survey,
+  refusal: RepairRefusal,
+  request: RepairRequest,
+): Pick<ReportView, 'verdict' | 'sections'> {
+  const { diagnosis } = survey;
+  const { sentence, detail, isOwn, command } = wordRefusal(survey, refusal, request);
+  const sections: ReportSection[] = [];
+  if (command) {
+    sections.push({ title: l10n.t('Next'), commands: [command] });
+  }
+  if (refusal.reason === 'competing') {
+    sections.push(competingSection(diagnosis));
+  } else if (explainedByDiagnosis.includes(refusal.reason)) {
+    sections.push(...withoutActions(diagnosisView(diagnosis, false).sections));
+  } else if (isOwn) {
+    sections.push(...listSection(l10n.t('Diagnosis'), listCauses(diagnosis)));
+  }
+  const details = [l10n.t('Nothing was changed.'), detail, ...listUnusedWords(survey, request)];
+  return { verdict: { level: 'bad', sentence, detail: details.filter(Boolean).join(' ') }, sections };
 }
 
 function withoutActions(sections: readonly ReportSection<Button>[]): readonly ReportSection[] {
@@ -115,33 +171,14 @@ function withoutActions(sections: readonly ReportSection<Button>[]): readonly Re
     .map(section => ({ ...section, findings: section.findings?.map(withoutButtons) }) as ReportSection);
 }
 
-/** @param broken Their files can show what their logs do not. */
-function causeSection(
-  diagnosis: Diagnosis,
-  broken: readonly Machine[] = [],
-  gone: readonly Peer[] = [],
-  notAsked: readonly Peer[] = [],
-): readonly ReportSection[] {
-  const { verdict } = diagnosisView(diagnosis);
-  const explained = diagnosis.causes
-    .filter(({ id }) => lossesOfData.includes(id) || id === 'started-empty')
-    .flatMap(({ members }) => members);
-  const silent = gone.filter(peer => !notAsked.includes(peer));
-  const titles = [
-    ...broken
-      .filter(({ member }) => member && !explained.includes(member))
-      .map(({ node }) => l10n.t('The data directory of {0} is empty or corrupted', shortened(node.host))),
-    ...(silent.length > 0 ? [l10n.t('Declared gone, and silent: {0}', listed(silent.map(labelPeer)))] : []),
-    ...diagnosis.causes
-      .filter(({ id }) => id !== 'peer-unreachable' || gone.length === 0)
-      .map(cause => describeCause(diagnosis, cause).title),
-  ];
-  const items = asItems(titles.length > 0 ? titles : [verdict.level === 'bad' && verdict.sentence]);
-  return items.length > 0 ? [{ title: l10n.t('Diagnosis'), items }] : [];
+function listCauses(diagnosis: Diagnosis): Lines {
+  return diagnosis.causes.map(cause => describeCause(diagnosis, cause).title);
 }
 
-function competingSection(diagnosis: Diagnosis): ReportSection {
-  const groups = groupByData(diagnosis);
+function competingSection({ states }: Diagnosis): ReportSection {
+  const answering = [...states.keys()].filter(({ answer }) => answer);
+  const identify = ({ answer }: Member) => `${answer?.clusterId} ${answer?.members.length} ${answer?.hash?.hash}`;
+  const groups = [...groupBy(answering, identify).values()];
   const rows = groups.map(members => ({ members, answer: members[0]?.answer }));
   const table = buildTable(rows, [
     { title: l10n.t('Members'), cell: ({ members }) => namesOfMembers(members) },
@@ -157,54 +194,102 @@ function competingSection(diagnosis: Diagnosis): ReportSection {
   return { title: l10n.t('The Sets of Data'), table, commands };
 }
 
-export function isUndo({ steps }: RepairRun): boolean {
-  return steps.length > 0 && steps.every(({ part }) => part === 'undo');
+export interface PlanText {
+  readonly question: string;
+  /** Without the steps. */
+  readonly sections: readonly ReportSection[];
+  /** For a dialog. */
+  readonly summary: readonly string[];
 }
 
-export function repairQuestion({ run }: ChosenRun): string {
-  const { kind, targets, gone } = run.plan;
-  const names = listed(targets);
-  if (!run.isNew) {
-    return isUndo(run)
-      ? l10n.t('Undo the interrupted repair of {0}?', names)
-      : l10n.t('Finish the interrupted repair of {0}?', names);
-  }
+export function describeProposal(proposal: RepairProposal, request: RepairRequest): PlanText {
+  const { survey, actions, end } = proposal;
+  const titles = actions.map(({ action }) => describeAction(action));
+  const parts = titles.length > 1 ? titles.map((title, index) => `${index + 1}. ${title}`) : [];
+  const losses = listLosses(proposal);
+  const remaining = [
+    end !== 'healthy' && summarizeRefusal(survey, end, request),
+    ...actions.map(({ action }) => quotaWarning(action)),
+    ...listUnusedWords(survey, request),
+  ];
+  const freeing = actions.flatMap(each => each.freeing?.consequences ?? []);
   return {
-    replace:
-      targets.length > 0
-        ? l10n.t('Replace the data of {0} with a copy from the other members?', names)
-        : l10n.t('Remove {0} from the cluster?', listed(gone.map(labelPeer))),
-    survivors: l10n.t('Start {0} as a new cluster, from the newest data that is left?', names),
-    restore: l10n.t('Restore the backup on {0}?', names),
-    certificates: l10n.t('Renew the certificates of {0}?', names),
-    space: l10n.t('Free space on {0}?', names),
-  }[kind];
+    question:
+      parts.length > 0
+        ? l10n.t('Repair the cluster in {0} parts?', numberText(parts.length))
+        : l10n.t('{0}?', titles.join()),
+    sections: [
+      ...listSection(l10n.t('Plan'), parts),
+      ...listSection(l10n.t('Diagnosis'), listFaults(proposal)),
+      {
+        title: l10n.t('What You Lose'),
+        items: asItems(losses),
+        findings: actions.flatMap(({ data }) => data?.findings ?? []),
+      },
+      ...listSection(l10n.t('What Remains to Do'), remaining),
+      ...listSection(l10n.t('The Way Back'), listWaysBack(actions)),
+      ...freeing.map(section => ({ ...section, text: undefined, isFolded: true, isOptional: true })),
+    ],
+    summary: [...parts, `${l10n.t('What You Lose')}:`, ...losses],
+  };
+}
+
+/** The files of a member can show what its log does not. */
+function listFaults({ survey: { diagnosis }, actions }: RepairProposal): Lines {
+  if (actions[0]?.action.continues) {
+    return [];
+  }
+  const explained = diagnosis.causes
+    .filter(({ id }) => lossesOfData.includes(id) || id === 'started-empty')
+    .flatMap(({ members }) => members.map(({ name }) => name));
+  const unexplained = actions
+    .flatMap(({ action }) => action.targets)
+    .filter(member => hasState(member, 'withoutData') && !explained.includes(member.name));
+  const silent = actions.flatMap(({ run: { plan }, notAsked = [] }) =>
+    listSilenced(plan).filter(peer => !notAsked.includes(peer)),
+  );
+  const causes = diagnosis.causes.filter(({ id }) => id !== 'peer-unreachable' || silent.length === 0);
+  return [
+    unexplained.length > 0 &&
+      l10n.t('The data directory of {0} is empty or corrupted', listNames([...new Set(listHosts(unexplained))])),
+    silent.length > 0 && l10n.t('Declared gone, and silent: {0}', listNames(silent.map(labelPeer))),
+    ...listCauses({ ...diagnosis, causes }),
+  ];
+}
+
+/** Returns the members that are removed although their machines can have data. */
+function listSilenced({ gone, guards }: RepairPlan): RepairPlan['gone'] {
+  const urls = guards.flatMap(step => (step.kind === 'requireGone' ? step.peerUrls : []));
+  return gone.filter(peer => urls.some(peerUrl => isSamePeer(peer, { ...peer, peerUrl })));
 }
 
 /** Returns what the user must know before a run, the gravest first. */
-export function listLosses(
-  { diagnosis }: Pick<Survey, 'diagnosis'>,
-  { run, data, repeats, notAsked = [] }: ChosenRun,
-): readonly string[] {
-  const { kind, kept, gone, discardsFounder, targets } = run.plan;
+function listLosses({ survey, actions }: RepairProposal): readonly string[] {
+  const lines = actions.flatMap(each => listLossesOf(survey, each));
+  const warnings = actions.map(({ run }) => goneWarning(run.plan));
+  const losesNoWrite = !actions.some(({ run: { plan } }) => plan.kept || plan.discards?.length);
+  return [losesNoWrite && l10n.t('No write is lost.'), ...lines, ...warnings].flatMap(line => line || []);
+}
+
+function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAsked = [] }: PreparedAction): Lines {
+  const { kind, kept, discards = [] } = run.plan;
+  if (kind === 'space') {
+    return [l10n.t('The history. A compaction is irreversible: it removes earlier revisions, but no key.')];
+  }
   if (!run.steps.some(({ part }) => part === 'reversible' || part === 'final')) {
-    return [
-      kind === 'space'
-        ? l10n.t('No key. A compaction is irreversible: it removes earlier revisions.')
-        : l10n.t('Nothing.'),
-    ];
+    return [];
   }
   const moment = kept && {
     revision: numberText(kept.revision),
     time: utcTimeText(kept.time),
     keys: keysText(kept.keys),
   };
-  const current = run.isNew ? findRealAnswer(diagnosis) : undefined;
-  const lines: Lines = [
+  const isServing = !action.continues && cluster.members.some(member => hasState(member, 'serving'));
+  return [
     notAsked.length > 0 &&
       l10n.t(
         'This machine could not ask {0}. The survivors get no answer, but they can be the ones that are cut off. Check yourself that each such machine is off.',
-        listed(notAsked.map(labelPeer)),
+        listNames(notAsked.map(labelPeer)),
       ),
     repeats &&
       l10n.t(
@@ -225,127 +310,126 @@ export function listLosses(
         moment,
       ),
     kind === 'restore' &&
-      current?.hasLeader &&
+      isServing &&
       l10n.t(
         'The cluster still works, and is at revision {0}. It is down during the restore.',
-        numberText(current.revision),
+        numberText(cluster.revision),
       ),
     kept &&
       l10n.t(
         'The history. The revision is raised by billions, so that clients drop their caches, and compacted, which is irreversible, and the cluster gets a new ID.',
       ),
-    discardsFounder && l10n.t('What clients have written to the empty cluster of {0}.', listed(targets)),
-    !kept && !discardsFounder && l10n.t('No write is lost.'),
-    gone.length > 0 && goneWarning(run.plan),
+    discards.length > 0 &&
+      l10n.t(
+        'Whatever only {0} has, such as what clients have written to it alone. The other members keep their data.',
+        listNames(discards),
+      ),
   ];
-  return lines.flatMap(line => line || []);
 }
 
-function goneWarning({ gone }: RepairPlan): string {
+export function goneWarning(plan: RepairPlan): string | undefined {
+  const names = listSilenced(plan).map(labelPeer);
+  if (names.length === 0) {
+    return undefined;
+  }
   return l10n.t(
     '{0} must stay off: such machines can serve the old data. Wipe them before they join again.',
-    listed(gone.map(labelPeer)),
+    listNames(names),
   );
 }
 
-/** Returns the sections before the steps. */
-export function planSections(survey: Survey, chosen: ChosenRun): readonly ReportSection[] {
-  const { run, data, freeing } = chosen;
-  const { plan, isNew, steps } = run;
-  const [point] = plan.final;
-  const remaining = listRemainingWork(run);
-  const isReversible = steps.some(({ part }) => part === 'reversible');
-  const notes: Lines = [
-    isReversible &&
-      point &&
-      l10n.t(
-        '--undo goes back until the step "{0}" begins. From then on, the repair can only be finished.',
-        describeNodeStep(point),
-      ),
-    !isReversible && !isUndo(run) && l10n.t('--undo cannot take this back.'),
+export function quotaWarning({ kind, targets }: RepairAction): string | undefined {
+  const members = kind === 'space' ? targets.filter(isOnNode) : [];
+  const smaller = members.filter(({ node }) => members.some(other => other.node.quotaBytes > node.quotaBytes));
+  if (smaller.length === 0) {
+    return undefined;
+  }
+  return l10n.t(
+    'The alarm can return: --quota-backend-bytes is lower on {0} than on the other members.',
+    listNames(listHosts(smaller)),
+  );
+}
+
+function listWaysBack(actions: readonly PreparedAction[]): Lines {
+  const runs = actions.map(({ run }) => run);
+  const reversible = runs.find(({ steps }) => steps.some(({ part }) => part === 'reversible'));
+  const point = reversible?.plan.final[0];
+  const hasOtherClients = runs.some(
+    ({ plan, isNew }) => isNew && plan.kept && plan.reversible.some(({ node }) => distributionOf(node).isPlainEtcd),
+  );
+  return [
+    point
+      ? l10n.t(
+          '--undo goes back until the step "{0}" begins. From then on, the repair can only be finished.',
+          describeNodeStep(point),
+        )
+      : l10n.t('--undo cannot take this back.'),
     l10n.t('After an interruption, the same command continues.'),
-    !isUndo(run) && steps.length > 0 && keptFilesText(plan),
-    plan.kept &&
-      isNew &&
-      withMembers(survey.machines).some(({ node }) => distributionOf(node).isPlainEtcd) &&
+    keptFilesText(runs.map(({ plan }) => plan)),
+    hasOtherClients &&
       l10n.t(
         'Clients on other machines keep running. Name the machines of API servers with --ssh too, or restart them afterwards.',
       ),
   ];
-  return [
-    ...(isNew ? causeSection(survey.diagnosis, chosen.broken, plan.gone, chosen.notAsked) : []),
-    { title: l10n.t('What You Lose'), items: asItems(listLosses(survey, chosen)), findings: data?.findings },
-    ...(freeing?.consequences ?? []),
-    ...(remaining.length > 0 ? [{ title: l10n.t('What Remains to Do'), items: asItems(remaining) }] : []),
-    { title: l10n.t('The Way Back'), items: asItems(notes) },
-  ];
 }
 
-function listRemainingWork({ plan: { kind, postponed }, machines }: RepairRun): readonly string[] {
-  if (postponed) {
-    return [l10n.t('The data of {0} requires a second repair: run the same command again.', listed(postponed))];
+export function keptFilesText(plans: readonly RepairPlan[]): string | undefined {
+  if (plans.every(({ preparation }) => preparation.length === 0)) {
+    return undefined;
   }
-  const members = withMembers([...machines.values()]);
-  const smaller = members.filter(machine => members.some(other => readQuota(other) > readQuota(machine)));
-  return kind === 'space' && smaller.length > 0
-    ? [
-        l10n.t(
-          'The alarm can return: --quota-backend-bytes is lower on {0} than on the other members.',
-          listed(listHosts(smaller)),
-        ),
-      ]
-    : [];
-}
-
-function keptFilesText({ run, reversible }: RepairPlan): string {
-  const folders = new Set(
-    reversible.filter(({ kind }) => kind === 'stop').map(({ node }) => `${node.dataDirectory}/member.before-${run}`),
-  );
-  const copies = l10n.t(
-    'No file is deleted. Each node keeps copies of its logs and settings in {0}.',
-    `${nodeFolder}/${run}-*`,
-  );
-  return folders.size > 0 ? `${copies} ${l10n.t('The old data stays as {0}.', listed([...folders]))}` : copies;
+  const stopped = plans.flatMap(({ reversible }) => reversible.filter(({ kind }) => kind === 'stop'));
+  const folders = new Set(stopped.map(({ node }) => `${node.dataDirectory}/member.before-*`));
+  const copies = l10n.t('No file is deleted. Each node keeps copies of its logs and settings in {0}.', nodeFolder);
+  return folders.size > 0 ? `${copies} ${l10n.t('The old data stays as {0}.', listNames([...folders]))}` : copies;
 }
 
 /** Each of them changes the request. */
-export type RepairButton = PlainButton<'hosts' | 'gone' | 'from' | 'undo'>;
+export type RepairButton = PlainButton<'hosts' | 'gone' | 'replace' | 'from' | 'undo' | 'abandon'>;
 
 /** Returns the buttons of a plan. The texts of a plan name the options of the command line, so these do too. */
 export function planActions(): readonly ReportAction<RepairButton>[] {
   return [
     { id: 'again', label: l10n.t('Check Again'), isRefresh: true },
     { id: 'hosts', label: l10n.t('Nodes (--ssh)…') },
-    { id: 'gone', label: l10n.t('Lost Machines (--gone)…') },
+    { id: 'gone', label: l10n.t('Remove (--gone)…') },
+    { id: 'replace', label: l10n.t('Replace (--replace)…') },
     { id: 'from', label: l10n.t('Backup (--from)…') },
+    { id: 'abandon', label: l10n.t('Give Up (--abandon)…') },
   ];
 }
 
 /** Returns a plan that has not begun. @param plan Its question and its sections, without the steps. */
-export function planView(plan: ReportView, run: RepairRun, confirmLabel: string): ChangeView<RepairButton> {
+export function planView(plan: ReportView, runs: readonly RepairRun[], confirmLabel: string): ChangeView<RepairButton> {
   const verdictActions: ReportAction<ChangeButton | RepairButton>[] = [
     { id: 'run', label: `${confirmLabel}…`, isPrimary: true },
   ];
-  if (!run.isNew && run.steps.some(({ part }) => part === 'reversible')) {
+  if (runs.some(({ isNew, steps }) => !isNew && steps.some(({ part }) => part === 'reversible'))) {
     verdictActions.push({ id: 'undo', label: `${l10n.t('Undo Repair')}…` });
   }
-  return { ...plan, verdictActions, sections: [...plan.sections, ...stepsSections(run)], actions: planActions() };
+  const steps = stepsSections({ steps: runs.flatMap(run => run.steps) }).map(section => ({
+    ...section,
+    isOptional: true,
+  }));
+  return { ...plan, verdictActions, sections: [...plan.sections, ...steps], actions: planActions() };
 }
 
 /** Returns the progress or the outcome of a run. @param plan As for {@link planView}. */
-export function runView(
-  plan: ReportView,
-  run: RepairRun,
-  { progress, isStopping, outcome }: ChangeRun<RepairProgress>,
-): ChangeView {
-  const sections = [...stepsSections(run, progress), ...plan.sections];
+export function runView(plan: ReportView, { progress, isStopping, outcome }: ChangeRun<RepairProgress>): ChangeView {
+  const sections = [...(progress ? stepsSections(progress.run, progress) : []), ...plan.sections];
   if (outcome) {
     const { level, sentence, note: detail = '' } = outcome;
-    const verdict = goodIfSeen(level === 'good', { sentence, detail }, { level: 'bad', sentence, detail });
+    const verdict = goodIfSeen(
+      level === 'good',
+      { sentence, detail },
+      { level: level === 'good' ? 'bad' : level, sentence, detail },
+    );
     const again: ReportAction = { id: 'again', label: l10n.t('Check Again'), isPrimary: level !== 'good' };
     return { ...plan, verdict, sections, actions: [{ id: 'export', label: l10n.t('Export…') }, again] };
   }
-  const sentence = progress && !progress.hasEnded ? progressText(run, progress.index) : plan.verdict.sentence;
+  let { sentence } = plan.verdict;
+  if (progress) {
+    sentence = progress.hasEnded ? l10n.t('Checking the cluster again') : progressText(progress.run, progress.index);
+  }
   return {
     ...plan,
     verdict: { ...plan.verdict, sentence, detail: isStopping ? l10n.t('Stops after this step.') : '' },
@@ -354,8 +438,9 @@ export function runView(
   };
 }
 
-/** How far a run has come. */
+/** How far the current run of a repair has come. */
 export interface RepairProgress {
+  readonly run: RepairRun;
   /** Of the current step, or the number of steps if all are done. */
   readonly index: number;
   readonly hasEnded: boolean;
@@ -371,16 +456,19 @@ function joinSteps(steps: readonly PlannedStep[]) {
     }
     rows.at(-1)?.hosts.push(step.node.host);
   }
-  return rows;
+  return rows.map(row => ({ ...row, title: l10n.t('{0} (on {1})', row.title, listNames([...new Set(row.hosts)])) }));
 }
 
 /** Returns no section for a repair that only calls etcd. */
-export function stepsSections({ steps, plan }: RepairRun, progress?: RepairProgress): readonly ReportSection[] {
+export function stepsSections(
+  { steps }: Pick<RepairRun, 'steps'>,
+  progress?: RepairProgress,
+): readonly ReportSection[] {
   const section = {
-    title: plan.kind === 'space' ? l10n.t('Steps on the Nodes') : l10n.t('Steps'),
+    title: l10n.t('Steps on the Nodes'),
     steps: joinSteps(steps).map(({ title, hosts, first }) => ({
       state: decideStepState(first, hosts.length, progress),
-      title: [l10n.t('{0} (on {1})', title, listed([...new Set(hosts)]))],
+      title: [title],
       detail: [],
     })),
   } satisfies ReportSection;
@@ -399,86 +487,16 @@ function decideStepState(first: number, hostCount: number, progress: RepairProgr
 }
 
 export function progressText({ steps }: RepairRun, index: number): string {
-  const { step } = steps[index] as PlannedStep;
   const rows = joinSteps(steps);
+  const begun = rows.filter(({ first }) => first <= index);
   return l10n.t('Step {step} of {steps}: {title}', {
-    ...numberTexts({ step: rows.filter(({ first }) => first <= index).length, steps: rows.length }),
-    title: `${describeNodeStep(step)} (${shortened(step.node.host)})`,
+    ...numberTexts({ step: begun.length, steps: rows.length }),
+    title: begun.at(-1)?.title ?? '',
   });
 }
 
-export function successOutcome(run: RepairRun): ChangeOutcome {
-  const { plan } = run;
-  if (isUndo(run)) {
-    return {
-      level: 'good',
-      sentence: l10n.t('The repair is undone: the members have their former data and settings.'),
-      note: l10n.t('Any fault from before is still there.'),
-    };
-  }
-  if (plan.postponed) {
-    return {
-      level: 'bad',
-      sentence: l10n.t('The certificates are renewed, but the cluster is not repaired yet.'),
-      note: listRemainingWork(run).join(' '),
-    };
-  }
-  const hasKubectl = plan.verification.some(({ kind }) => kind === 'awaitKubectl');
-  const notes: Lines = [
-    ...listRemainingWork(run),
-    run.steps.length > 0 && keptFilesText(plan),
-    plan.gone.length > 0 && goneWarning(plan),
-    plan.gone.length > 0 &&
-      hasKubectl &&
-      l10n.t('Delete their Nodes with kubectl, and add new ones with kubeadm join.'),
-  ];
-  return {
-    level: 'good',
-    sentence: describeProof(plan, hasKubectl),
-    note: ['', ...notes.filter(Boolean)].join('\n  '),
-  };
-}
-
-function describeProof({ verification }: RepairPlan, hasKubectl: boolean): string {
-  if (!verification.some(({ kind }) => kind === 'requireAgreement')) {
-    return l10n.t('Repaired: a write succeeds. The data of the members was not compared.');
-  }
-  return hasKubectl
-    ? l10n.t('Repaired: the members agree, a write succeeds, and kubectl works.')
-    : l10n.t('Repaired: the members agree, and a write succeeds.');
-}
-
-export function failureOutcome(run: RepairRun, { index, output = '', error }: RepairFailure): ChangeOutcome {
-  const { part, step } = run.steps[index] ?? {};
-  if (!part || !step) {
-    return {
-      level: 'bad',
-      sentence: l10n.t('Nothing was changed: a different repair has run since this plan was made.'),
-    };
-  }
-  const untouched = l10n.t('No member was stopped, and no data was changed.');
-  const halfway = l10n.t('Members can be stopped. Run the same command again to continue, or add --undo.');
-  const state = {
-    preparation: untouched,
-    guards: run.isNew ? untouched : halfway,
-    reversible: halfway,
-    final: l10n.t(
-      'The repair is not finished. Run the same command again to continue. If it fails again, run etcdscope diagnose.',
-    ),
-    verification: l10n.t(
-      'All changes were made, but the cluster is not proven to work. Run etcdscope repair again, with only --ssh, to find a further cause.',
-    ),
-    undo: step.kind === 'requireUnused' ? l10n.t('Nothing was undone.') : l10n.t('Finish it with --undo.'),
-  }[part];
-  const reasons = error ? [plainSentence(error, { all: [] })] : lastLines(output);
-  return {
-    level: 'bad',
-    sentence: l10n.t('Stopped at "{0}" on {1}.', describeNodeStep(step), shortened(step.node.host)),
-    note: [state, ...reasons].join('\n  '),
-  };
-}
-
-function lastLines(output: string): readonly string[] {
+/** Returns the end of what a step has printed. */
+export function lastLines(output: string): readonly string[] {
   // etcdctl logs each failed call in JSON, and then prints its error.
   const lines = output.split('\n').filter(line => line.trim() !== '' && line !== 'Waiting' && !line.startsWith('{'));
   return [...new Set(lines.slice(-maxLines))].map(shortened);

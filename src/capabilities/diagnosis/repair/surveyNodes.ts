@@ -1,111 +1,124 @@
-/** Collects the facts for a repair. Nothing here changes a node. */
+/** Observes the cluster for a repair. Nothing here changes a node. */
 
-import { type Diagnosis, listProfiles } from '../../../core/diagnosis/diagnose';
-import type { Finding } from '../../../core/diagnosis/finding';
+import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../../../core/base/collections';
+import type { Diagnosis } from '../../../core/diagnosis/diagnose';
+import { hasObstacle, lossesOfData } from '../../../core/diagnosis/finding';
+import type { Member } from '../../../core/diagnosis/knownMember';
+import { peerUrlOf } from '../../../core/diagnosis/knownMember';
 import type { Peer } from '../../../core/nodes/nodeSetup';
-import { askGoneMachine, type MachineAnswer } from '../../../core/repair/goneMachines';
-import type { NodeShell } from '../../../core/repair/nodeShell';
-import type { RepairPlan } from '../../../core/repair/repairPlan';
-import { runNodeStep } from '../../../core/repair/runRepair';
-import {
-  findRealAnswer,
-  hasObstacle,
-  isFounder,
-  isNameOf,
-  labelPeer,
-  lossesOfData,
-  type RepairRefusal,
-  refuse,
-  withMembers,
-} from '../../../core/repair/situation';
-import { type Machine, surveyMachine } from '../../../core/repair/surveyMachine';
+import { addKubernetesFacts, listMachines, type Machine } from '../../../core/repair/machine';
+import { hasSurvivingFiles } from '../../../core/repair/nextAction';
+import { lockFile, lockSeconds, type NodeShell } from '../../../core/repair/nodeShell';
+import { observeCluster } from '../../../core/repair/observeCluster';
+import type { ObservedCluster } from '../../../core/repair/observedCluster';
+import { hasState, isNameOf, isOnNode } from '../../../core/repair/observedCluster';
+import { isOpen } from '../../../core/repair/repairJournal';
+import type { Journals } from '../../../core/repair/runRepair';
+import { shortened } from '../../../report/messageText';
+import type { RunContext } from '../../capability';
 import type { NodeAccess } from '../../nodeAccess';
 
 export interface Survey {
-  readonly access: NodeAccess;
   readonly diagnosis: Diagnosis;
   readonly machines: readonly Machine[];
-  /** By their hosts. They hold no lock. */
-  readonly shells: ReadonlyMap<string, NodeShell>;
+  readonly cluster: ObservedCluster;
+  readonly journals: Journals;
+}
+
+/** The way to the nodes for as long as a plan is made, or carried out. Its shells hold no lock. */
+export interface NodeSession {
+  readonly access: NodeAccess;
   readonly signal: AbortSignal;
+  /** Says what comes next, if that can take minutes. */
+  readonly announce: (sentence: string) => void;
+  /** Callers await one shell before they open the next, because ssh can ask for a password. */
+  openShell(host: string): Promise<NodeShell>;
 }
 
-/** Runs a function with what the machines report, and closes their shells afterwards. */
-export async function withSurvey<T>(
+/** Runs a function, and closes the shells that it has opened. */
+export async function withSession<T>(
   access: NodeAccess,
-  signal: AbortSignal,
-  use: (survey: Survey) => Promise<T>,
+  { signal = new AbortController().signal, warn }: Pick<RunContext, 'signal' | 'warn'>,
+  use: (session: NodeSession) => Promise<T>,
 ): Promise<T> {
-  const diagnosis = await access.diagnose(signal);
-  const probed = listProfiles(diagnosis).filter(({ isComplete }) => isComplete);
-  const profiles = new Map(probed.map(profile => [profile.sshHost ?? profile.hostname, profile]));
-  const shells = new Map<string, NodeShell>();
+  const shells = new Map<string, Promise<NodeShell>>();
+  const openShell = (host: string) => getOrCreate(shells, host, () => access.openShell(host, false, signal));
   try {
-    // One at a time, because ssh can ask for a password.
-    for (const host of profiles.keys()) {
-      shells.set(host, await access.openShell(host, false, signal));
-    }
-    const machines = await Promise.all(
-      [...profiles].map(([host, profile]) => {
-        const member = diagnosis.cluster.members.find(({ node }) => node && node.sshHost === profile.sshHost);
-        return surveyMachine(host, profile, member, shells.get(host) as NodeShell);
-      }),
-    );
-    return await use({ access, diagnosis, machines, shells, signal });
+    return await use({ access, signal, openShell, announce: sentence => warn?.(sentence) });
   } finally {
-    await Promise.all([...shells.values()].map(shell => shell.close()));
+    await Promise.allSettled([...shells.values()].map(async shell => (await shell).close()));
   }
 }
 
-/** Returns the machines whose members cannot use their data. If the log of a stopped member does not show that, its files are checked. */
-export async function findBroken({ access, diagnosis, machines, signal }: Survey): Promise<readonly Machine[]> {
-  const isLost = ({ id }: Finding) => lossesOfData.includes(id);
-  const isBroken = async (machine: Machine) => {
-    const { member, profile, node, writtenAt, hasLog } = machine;
-    if (member?.answer) {
-      return isFounder(machine) && withMembers(machines).length + Number(findRealAnswer(diagnosis) !== undefined) > 1;
-    }
-    if (diagnosis.causes.some(cause => isLost(cause) && member && cause.members.includes(member))) {
-      return true;
-    }
-    if ((profile.isRunning !== false && hasLog) || hasObstacle(diagnosis, machine)) {
-      return false;
-    }
-    return (
-      !hasLog ||
-      writtenAt === undefined ||
-      (await access.diagnoseCopy(await access.copyData(node, signal), signal)).causes.some(isLost)
-    );
-  };
-  const broken: Machine[] = [];
-  for (const machine of withMembers(machines)) {
-    broken.push(...((await isBroken(machine)) ? [machine] : []));
+/** @param gone The words with which the person has named members to remove. */
+export async function surveyNodes(session: NodeSession, gone: readonly string[]): Promise<Survey> {
+  const diagnosis = await diagnoseWhenUnlocked(session);
+  const reading: Promise<Machine>[] = [];
+  for (const machine of listMachines(diagnosis)) {
+    const added = addKubernetesFacts(machine, await session.openShell(machine.node.host));
+    // It is awaited below, unless the next shell cannot be opened.
+    added.catch(() => undefined);
+    reading.push(added);
   }
-  return broken;
+  const machines = await Promise.all(reading);
+  const journals = new Map(machines.map(({ node, profile }) => [node.host, profile.journal?.content ?? '']));
+  const cluster = observeCluster(diagnosis, machines);
+  // The members of an interrupted repair are stopped on purpose.
+  if (cluster.gap || cluster.doubt || isOpen(cluster.earlier)) {
+    return { diagnosis, machines, journals, cluster };
+  }
+  const corrupted = await findCorrupted(session, diagnosis, machines);
+  const stored = await readStoredMembers(session, cluster, gone);
+  return { diagnosis, machines, journals, cluster: observeCluster(diagnosis, machines, { corrupted, stored }) };
 }
 
-/** Returns a refusal if a machine that is declared gone answers a survivor or this machine; otherwise, those that this machine could not ask. */
-export async function checkGone(
-  { access, shells, signal }: Survey,
-  plan: RepairPlan,
-  words: readonly string[],
-): Promise<RepairRefusal | { readonly notAsked: readonly Peer[] }> {
-  const checks = plan.guards.filter(step => step.kind === 'requireGone');
-  const survivors = checks.map(({ node }) => node);
-  const ask = async (peer: Peer): Promise<MachineAnswer> => {
-    const sshHosts = new Set([...words, ...access.hosts].filter(word => isNameOf(word, peer)));
-    const [here, ...onSurvivors] = await Promise.all([
-      askGoneMachine(peer, [...sshHosts], survivors, access, signal),
-      ...checks.map(step =>
-        runNodeStep({ ...step, peerUrls: [peer.peerUrl] }, plan.run, shells.get(step.node.host) as NodeShell),
-      ),
-    ]);
-    return onSurvivors.every(({ isSuccess }) => isSuccess) ? here : 'answers';
-  };
-  const answers = await Promise.all(plan.gone.map(ask));
-  const answering = plan.gone.filter((_, index) => answers[index] === 'answers');
-  if (answering.length > 0) {
-    return refuse('notGone', ...answering.map(labelPeer));
+/** A member that has started without a quorum answers nothing, so only its data has the names of the others. */
+async function readStoredMembers(
+  { access, signal, announce }: NodeSession,
+  { clusterId, members }: ObservedCluster,
+  gone: readonly string[],
+): Promise<readonly Peer[]> {
+  const isPlaced = (word: string) => members.some(member => member.peerUrl && isNameOf(word, member));
+  const source = members.filter(isOnNode).find(member => hasSurvivingFiles(member) && !hasState(member, 'withoutData'));
+  if (clusterId !== undefined || gone.every(isPlaced) || !source) {
+    return [];
   }
-  return { notAsked: plan.gone.filter((_, index) => answers[index] === 'notAsked') };
+  announce(l10n.t('Reading the names of the members from the data of {0}…', shortened(source.node.setup.host)));
+  const copy = await access.diagnoseCopy(await access.copyData(source.node.setup, signal), signal);
+  return copy.cluster.members
+    .filter(({ isNamed }) => isNamed)
+    .map(member => ({ name: member.name, peerUrl: peerUrlOf(member) ?? '' }));
+}
+
+/** The last step of a run that was killed can still be running. */
+async function diagnoseWhenUnlocked({ access, signal, openShell }: NodeSession): Promise<Diagnosis> {
+  const diagnosis = await access.diagnose(signal);
+  const locked = listMachines(diagnosis).filter(({ profile }) => profile.isLocked);
+  for (const { node } of locked) {
+    const shell = await openShell(node.host);
+    if (!(await shell.run(`flock -w ${lockSeconds} ${lockFile} true`)).isSuccess) {
+      return diagnosis;
+    }
+  }
+  return locked.length > 0 ? access.diagnose(signal) : diagnosis;
+}
+
+/** Checks copies of the files of the stopped members. One that has not been started since its fault has logged nothing about it. */
+async function findCorrupted(
+  { access, signal, announce }: NodeSession,
+  { states, causes }: Diagnosis,
+  machines: readonly Machine[],
+): Promise<readonly Member[]> {
+  const corrupted: Member[] = [];
+  for (const { member, node } of machines) {
+    if (member && states.get(member)?.kind === 'stopped' && !hasObstacle(causes, member)) {
+      announce(l10n.t('Checking a copy of the data of {0}…', shortened(node.host)));
+      const copy = await access.diagnoseCopy(await access.copyData(node, signal), signal);
+      if (copy.causes.some(({ id }) => lossesOfData.includes(id))) {
+        corrupted.push(member);
+      }
+    }
+  }
+  return corrupted;
 }

@@ -1,6 +1,7 @@
-/** What a repair must know about a machine besides its profile. It only reads. */
+/** A machine that was named for a repair. Nothing here changes it. */
 
 import { X509Certificate } from 'node:crypto';
+import { type Diagnosis, listProfiles } from '../diagnosis/diagnose';
 import type { Member } from '../diagnosis/knownMember';
 import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
 import { pki } from '../nodes/distributions/kubeadm';
@@ -8,32 +9,26 @@ import { adminConfiguration, adminKubectl, findEncryptionConfiguration } from '.
 import { localClient, type NodeProfile } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
 import { blanks, type NodeSetup } from '../nodes/nodeSetup';
-import { lockFile, lockSeconds, type NodeShell, type ScriptResult } from './nodeShell';
-import { journalFile } from './repairJournal';
+import { lockFile, type NodeShell, type ScriptResult } from './nodeShell';
+import type { Doubt } from './refusal';
 
-export interface Machine {
+export interface Machine extends Partial<KubernetesFacts> {
   /** Only from files that root owns, and never from a log or a process. */
   readonly node: NodeSetup;
   readonly profile: NodeProfile;
-  /** Absent if it runs only an API server. */
+  /** Absent if it runs only an API server, or nothing. */
   readonly member: Member | undefined;
-  /** Why etcdscope does not change it, with the file or the flag. */
-  readonly doubt:
-    | { readonly reason: 'system' | 'moved' | 'owner' | 'setting' | 'process' | 'locked'; readonly subject: string }
-    | undefined;
-  /** Its content, which is empty if there is none. */
-  readonly journal: string;
-  /** When a step was last noted in the journal, in milliseconds since 1970 by the clock of the node. */
-  readonly journalWrittenAt: number | undefined;
+  readonly doubt: Doubt | undefined;
+}
+
+/** What only a repair reads, because a diagnosis runs no kubectl. */
+interface KubernetesFacts {
   /** The `--etcd-servers` of its API server, also if that is stopped. */
   readonly etcdServers: string;
   /** What kubectl says with its `admin.conf`; undefined if it has none, or no kubectl that root can safely run. */
   readonly kubectl: ScriptResult | undefined;
-  /** When the certificate in its `admin.conf` expires, and when its database was last written, in milliseconds since 1970. */
+  /** When the certificate in its `admin.conf` expires, in milliseconds since 1970. */
   readonly adminExpiry: number | undefined;
-  readonly writtenAt: number | undefined;
-  /** False if its data directory has no write-ahead log. An etcd that waits to join has only an empty database. */
-  readonly hasLog: boolean;
   /** The certificate of the CA of Kubernetes, in PEM; empty if it has none. */
   readonly authority: string;
 }
@@ -41,47 +36,36 @@ export interface Machine {
 /** What needs no quotes in a shell, in sed or in YAML. */
 const plainValue = /^[\w/][\w.:/,[\]-]*$/;
 
+/** Returns the machines that a diagnosis has probed with the rights of root. */
+export function listMachines(diagnosis: Diagnosis): readonly Machine[] {
+  const { cluster, states } = diagnosis;
+  return listProfiles(diagnosis)
+    .filter(({ isComplete }) => isComplete)
+    .map(profile => {
+      const owner = cluster.members.find(({ node }) => node && node.sshHost === profile.sshHost);
+      const member = owner && states.get(owner)?.kind !== 'reset' ? owner : undefined;
+      const node = readSetup(profile.sshHost ?? profile.hostname, profile, member);
+      return { node, profile, member, doubt: findDoubt(node, profile, member) };
+    });
+}
+
 /** @throws as the shell does. */
-export async function surveyMachine(
-  host: string,
-  profile: NodeProfile,
-  member: Member | undefined,
-  shell: NodeShell,
-): Promise<Machine> {
-  const node = readSetup(host, profile, member);
-  const run = (...commands: readonly string[]) => shell.run(writeScript(node, '', commands));
+export async function addKubernetesFacts(machine: Machine, shell: NodeShell): Promise<Machine> {
+  const run = (...commands: readonly string[]) => shell.run(writeScript(machine.node, '', commands));
   const read = async (...commands: readonly string[]) => {
     const { isSuccess, output } = await run(...commands);
     return isSuccess ? output.trim() : '';
   };
-  const isFree = (await run(`[ ! -e ${lockFile} ] || flock -w ${lockSeconds} ${lockFile} true`)).isSuccess;
-  const foreign = profile.foreignFile ?? '';
   const hasKubectl = (await run(`[ -e ${adminConfiguration} ]`, 'is_trusted kubectl')).isSuccess;
-  const doubts: readonly (Machine['doubt'] | false)[] = [
-    !isFree && { reason: 'locked', subject: lockFile },
-    member && findDoubt(node, profile),
-    foreign !== '' && { reason: 'owner', subject: foreign },
-  ];
   return {
-    node,
-    profile,
-    member,
-    doubt: doubts.find(Boolean) || undefined,
-    journal: await readJournal(shell),
-    journalWrittenAt: Number(await read(`stat -c %Y ${journalFile}`)) * 1000 || undefined,
+    ...machine,
     etcdServers: await read(...findEncryptionConfiguration, `echo "$server" | grep -oE -e '--etcd-servers[= ][^ ]+'`),
     kubectl: hasKubectl
       ? await run(`timeout 20 ${adminKubectl} get --raw=/api/v1/namespaces/kube-system >/dev/null`)
       : undefined,
     adminExpiry: readExpiry(await read(`sed -n 's/^ *client-certificate-data: //p' ${adminConfiguration}`)),
-    writtenAt: Number(await read('stat -c %Y "$data/member/snap/db"')) * 1000 || undefined,
-    hasLog: (await run('ls "$data"/member/wal/*.wal')).isSuccess,
     authority: await read(`cat ${pki}/ca.crt`),
   };
-}
-
-export async function readJournal(shell: NodeShell): Promise<string> {
-  return (await shell.run(`[ ! -e ${journalFile} ] || cat ${journalFile}`)).output;
 }
 
 function readSetup(host: string, profile: NodeProfile, member: Member | undefined): NodeSetup {
@@ -105,7 +89,15 @@ function chooseClient(profile: NodeProfile): NodeSetup['client'] {
   return profile.endpoint.startsWith('https:') ? localClient(profile) : {};
 }
 
-function findDoubt(node: NodeSetup, profile: NodeProfile): Machine['doubt'] {
+function findDoubt(node: NodeSetup, profile: NodeProfile, member: Member | undefined): Doubt | undefined {
+  if (profile.isLocked) {
+    return { reason: 'locked', subject: lockFile };
+  }
+  const doubt = member && checkSettings(node, profile);
+  return doubt ?? (profile.foreignFile === undefined ? undefined : { reason: 'owner', subject: profile.foreignFile });
+}
+
+function checkSettings(node: NodeSetup, profile: NodeProfile): Doubt | undefined {
   const { flags, processFlags, launcher, distribution = 'systemd' } = profile;
   const { execution } = distributionOf(node);
   if (!execution?.isInUsualPlace(profile)) {

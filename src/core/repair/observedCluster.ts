@@ -1,0 +1,98 @@
+/** A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be predicted. */
+
+import type { MemberState } from '../health/members/memberState';
+import type { NodeSetup, Peer } from '../nodes/nodeSetup';
+import type { CertificateRole } from '../nodes/nodeStep';
+import { hostOf } from '../nodes/urlParts';
+import type { Doubt, RepairRefusal } from './refusal';
+import type { EarlierRepair } from './repairJournal';
+
+export interface ObservedCluster {
+  /** Those that are listed, and those whose nodes were named. Without an answer, logs and settings say who they are. */
+  readonly members: readonly ObservedMember[];
+  /** In hexadecimal digits; undefined if no member has returned the current list. */
+  readonly clusterId: string | undefined;
+  readonly alarms: readonly string[];
+  readonly databaseBytes: number;
+  /** The highest one that a member has reported. */
+  readonly revision: number;
+  /** The machines whose API servers use this cluster. With `usesSeveral`, it has more than the member of its own node. */
+  readonly apiServers: readonly { readonly node: NodeSetup; readonly usesSeveral: boolean }[];
+  /** The machines on which kubectl must work in the end. */
+  readonly kubectlNodes: readonly NodeSetup[];
+  /** Set if not all named machines could be examined, so that nothing can be concluded. */
+  readonly gap: RepairRefusal | undefined;
+  /** The first reason not to change one of the machines. */
+  readonly doubt: RepairRefusal | undefined;
+  /** Set if certificates are not valid, but new ones would not help. */
+  readonly certificateProblem: RepairRefusal | undefined;
+  /** The last repair. With `hasServedSince`, the cluster has accepted writes after it was interrupted. */
+  readonly earlier: (EarlierRepair & { readonly hasServedSince: boolean }) | undefined;
+}
+
+export interface ObservedMember extends Peer {
+  readonly state: MemberState;
+  readonly listing: 'voter' | 'learner' | 'unlisted';
+  /** From the current member list. */
+  readonly id: string | undefined;
+  readonly clientUrl: string | undefined;
+  /** The ID of the cluster for which it answers; undefined if it does not answer. */
+  readonly answersFor: string | undefined;
+  /** Undefined unless its machine was named, and is set up for it. */
+  readonly node: ObservedNode | undefined;
+}
+
+export interface ObservedNode {
+  /** Only from files that root owns, and never from a log or a process. */
+  readonly setup: NodeSetup;
+  readonly doubt: Doubt | undefined;
+  /** True if its etcd would not work with new data either, for a reason other than `certificates`. */
+  readonly hasObstacle: boolean;
+  /** The certificates that a repair can replace; undefined if all are valid. */
+  readonly certificates: { readonly areExpired: boolean; readonly foreign: readonly CertificateRole[] } | undefined;
+  /** False if its data directory has neither a database nor a log. */
+  readonly hasFiles: boolean;
+  /** True if its manifest is outside the folder of the kubelet. Undo leaves it there. */
+  readonly isParked: boolean;
+  readonly freeBytes: number | undefined;
+  readonly quotaBytes: number;
+  /** The members in its `--initial-cluster`. */
+  readonly configuredPeers: readonly Peer[];
+}
+
+export type MemberOnNode = ObservedMember & { readonly node: ObservedNode };
+
+export function isOnNode(member: ObservedMember): member is MemberOnNode {
+  return member.node !== undefined;
+}
+
+export function hasState({ state }: ObservedMember, ...kinds: readonly MemberState['kind'][]): boolean {
+  return kinds.includes(state.kind);
+}
+
+export function listSetups(members: readonly ObservedMember[]): readonly NodeSetup[] {
+  return members.filter(isOnNode).map(({ node }) => node.setup);
+}
+
+export function listHosts(members: readonly ObservedMember[]): readonly string[] {
+  return listSetups(members).map(({ host }) => host);
+}
+
+/** Returns true if two members have a peer URL in common. An ID changes with a replacement, and a name is missing before the first start. */
+export function isSamePeer(a: Peer, b: Peer): boolean {
+  const urls = a.peerUrl.split(',').filter(Boolean);
+  return urls.length > 0 ? b.peerUrl.split(',').some(url => urls.includes(url)) : a.name === b.name;
+}
+
+/** Returns true if a word of the user, which can be a host for ssh, names a member. */
+export function isNameOf(word: string, { name, peerUrl }: Peer): boolean {
+  const host = hostOf(word.replace(/^.*@/, ''));
+  return [name, hostOf(peerUrl)].some(
+    own => own !== '' && (own === word || own === host || host.startsWith(`${own}.`)),
+  );
+}
+
+/** A member gets its name when it first starts. */
+export function labelPeer({ name, peerUrl }: Peer): string {
+  return name || hostOf(peerUrl);
+}
