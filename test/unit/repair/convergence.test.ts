@@ -1,0 +1,297 @@
+import assert from 'node:assert/strict';
+import { isPartlySwapped } from '../../../src/core/repair/abandonRepair';
+import { converge } from '../../../src/core/repair/converge';
+import {
+  type Decisions,
+  followAdvice,
+  hasOwnWrites,
+  isAction,
+  isHealthy,
+  type NextStep,
+  planCourse,
+  type RepairAction,
+  type RepairCourse,
+} from '../../../src/core/repair/nextAction';
+import type { ObservedCluster } from '../../../src/core/repair/observedCluster';
+import { planAction, planNewCluster } from '../../../src/core/repair/planRepair';
+import type { RepairRefusal } from '../../../src/core/repair/refusal';
+import { isOpen } from '../../../src/core/repair/repairJournal';
+import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
+import { type Fault, faults, ModelCluster } from '../../support/modelCluster';
+import { seededRandom } from '../../support/seededRandom';
+
+const allFaults = Object.keys(faults) as readonly Fault[];
+const backup = { revision: 5, time: 0, keys: 5 };
+const data = {
+  file: 'a',
+  needs: { bytes: 1, release: '3.6', keyNames: [] },
+  minRevision: 1n,
+  kept: backup,
+  members: [],
+};
+const noJournals = new Map<string, string>();
+const maxRounds = 20;
+
+/** A person at a terminal, who confirms each plan and does what each refusal says. */
+class Operator {
+  private decisions: Decisions = { gone: [], replace: [] };
+  private runs = 0;
+  /** The commands that have changed something. */
+  repairs = 0;
+  wasInterrupted = false;
+
+  constructor(
+    private readonly model: ModelCluster,
+    private readonly afterInterruption: 'finish' | 'undo' | 'abandon' = 'finish',
+  ) {}
+
+  async bringToHealth(): Promise<void> {
+    const situations = new Set<string>();
+    for (let round = 0; round < maxRounds; round++) {
+      const { members, alarms, journals } = this.model;
+      const marks = [...journals.values()].map(each => each.marks);
+      const situation = JSON.stringify([members, alarms, marks, this.decisions, this.wasInterrupted]);
+      assert.ok(!situations.has(situation), 'The advice goes in a circle.');
+      situations.add(situation);
+      const end = await this.repair();
+      if (end === 'healthy') {
+        assert.ok(this.model.isHealthy, 'It ends with 0, but the cluster is not healthy.');
+        return;
+      }
+      if (end === 'interrupted') {
+        await this.handleInterruption();
+      } else if (!isAction(end)) {
+        this.follow(end);
+      }
+    }
+    assert.fail('The advice does not end.');
+  }
+
+  async repair(): Promise<NextStep | 'interrupted'> {
+    const seen = { cluster: this.model.observe() };
+    const course = planCourse(seen.cluster, this.decisions);
+    if (course.actions.length === 0) {
+      return course.end;
+    }
+    this.repairs++;
+    this.watch(course);
+    const { end, done } = await converge(course, seen, this.decisions, {
+      observe: async () => ({ cluster: this.model.observe() }),
+      carryOut: ({ cluster }, action) => this.carryOut(cluster, action),
+      pause: async () => undefined,
+      isSettled: () => true,
+    });
+    if (done.some(({ kind }) => kind === 'restore')) {
+      this.decisions = { ...this.decisions, backup: undefined };
+    }
+    return typeof end === 'object' && 'stop' in end ? end.stop : end;
+  }
+
+  private async carryOut(
+    cluster: ObservedCluster,
+    action: RepairAction,
+  ): Promise<NextStep | 'interrupted' | undefined> {
+    const { kind, continues } = action;
+    const name = `20270101-${String(++this.runs).padStart(6, '0')}`;
+    const isNewCluster = kind === 'restore' || kind === 'survivors';
+    const plan =
+      continues?.plan ??
+      (isNewCluster ? planNewCluster(cluster, action, data, name) : planAction(cluster, action, name));
+    assert.ok(!('reason' in plan));
+    if (kind === 'space' && !continues) {
+      this.model.alarms = this.model.alarms.filter(alarm => alarm !== 'NOSPACE');
+    }
+    const run = continues
+      ? continueRun(continues, selectRemainingSteps(continues, isHealthy(cluster)), noJournals)
+      : beginRun(plan, noJournals);
+    const failure = await this.model.carryOut(run);
+    if (failure?.error) {
+      return 'interrupted';
+    }
+    const failed = failure && run.steps.find(({ step }) => step.kind === failure.output);
+    if (failed?.step.kind === 'checkSnapshot') {
+      return { reason: 'noSpace', names: action.targets.map(member => member.name) };
+    }
+    // A restored member that is cut off, or a further fault, shows only after the last change.
+    if (failed && failed.part !== 'verification') {
+      assert.equal(failed.step.kind, 'awaitMember', `The step ${failed.step.kind} fails.`);
+      return { reason: 'byHand', names: action.targets.map(member => member.name) };
+    }
+    return undefined;
+  }
+
+  /** Checks after each step that the run keeps what its plan has promised. */
+  private watch({ actions }: RepairCourse): void {
+    const { model } = this;
+    const replacesAll = actions.some(({ kind }) => kind === 'restore' || kind === 'survivors');
+    const names = (members: RepairAction['targets']) => members.map(({ name }) => name);
+    const touched = actions.flatMap(({ targets, gone }) => names([...targets, ...gone]));
+    const discarded = actions.flatMap(
+      ({ targets, continues }) => continues?.plan.discards ?? names(targets.filter(hasOwnWrites)),
+    );
+    const before = structuredClone(model.members);
+    const added: string[] = [];
+    let hasWorked = model.works;
+    model.onStep = ({ kind, node }) => {
+      assert.ok(model.works || !hasWorked || this.decisions.backup, `${kind} has cost a working majority.`);
+      hasWorked = model.works;
+      for (const former of before) {
+        const { name, data: now, listing, isParked } = model.named(former.name);
+        const isChanged = now !== former.data || listing !== former.listing || (isParked && !former.isParked);
+        assert.ok(!isChanged || touched.includes(name), `${kind} has changed ${name}, which the plan does not name.`);
+        const isLost = now !== former.data && !['corrupted', 'none'].includes(former.data);
+        assert.ok(!isLost || replacesAll || discarded.includes(name), `${kind} has discarded the data of ${name}.`);
+      }
+      if (kind === 'addMember') {
+        assert.ok(!added.includes(node.name), `${node.name} is replaced twice.`);
+        added.push(node.name);
+      }
+    };
+  }
+
+  private async handleInterruption(): Promise<void> {
+    const { model } = this;
+    const { earlier } = model.observe();
+    this.wasInterrupted = true;
+    model.onStep = () => undefined;
+    if (!earlier || !isOpen(earlier)) {
+      return;
+    }
+    if (this.afterInterruption === 'undo' && earlier.state === 'reversible') {
+      assert.equal(
+        await model.carryOut(continueRun(earlier, selectSteps(earlier.plan, ['undo']), noJournals)),
+        undefined,
+      );
+    }
+    const changes = model.members.map(({ restoredData, formerData }) => ({
+      restoredData,
+      hasOldData: formerData !== undefined,
+    }));
+    if (this.afterInterruption === 'abandon' && !isPartlySwapped(changes)) {
+      model.journals.clear();
+      // It says how to start each member that has data.
+      for (const member of model.members.filter(each => each.isParked && each.data !== 'none')) {
+        model.start(member);
+      }
+    }
+  }
+
+  private follow(refusal: RepairRefusal): void {
+    const { model } = this;
+    const decided = followAdvice(refusal, this.decisions);
+    if (decided) {
+      this.decisions = decided;
+      return;
+    }
+    const named = refusal.names.map(name => model.named(name));
+    switch (refusal.reason) {
+      case 'competing':
+      case 'noData':
+        this.decisions = { ...this.decisions, backup };
+        break;
+      case 'notReplaceable':
+        this.decisions = { ...this.decisions, replace: [] };
+        break;
+      case 'noSpace':
+      case 'byHand':
+      case 'obstacle':
+      case 'noMajority':
+      case 'majorityIntact':
+        for (const member of named) {
+          Object.assign(member, { hasSmallDisk: false, hasWrongSettings: false, isCutOff: false });
+          if (member.listing === 'learner' && member.hasStarted && model.hasQuorum) {
+            member.listing = 'voter';
+          }
+        }
+        // Without a name, the diagnosis is about an alarm that has outlasted its cause.
+        model.alarms = named.length === 0 ? [] : model.alarms;
+        break;
+      default:
+        assert.fail(`No advice follows from ${refusal.reason}.`);
+    }
+  }
+}
+
+/** Returns each choice of faults once, whatever its order. */
+function combine(size: number, from = allFaults): readonly (readonly Fault[])[] {
+  if (size === 0) {
+    return [[]];
+  }
+  return from.flatMap((fault, index) => combine(size - 1, from.slice(index)).map(rest => [fault, ...rest]));
+}
+
+/** A cluster has a voter that has run, at most one learner, and a machine that can be named. */
+function isPossible(chosen: readonly Fault[]): boolean {
+  const { members } = new ModelCluster(chosen, []);
+  return (
+    members.some(({ listing, hasStarted }) => listing === 'voter' && hasStarted) &&
+    members.filter(({ listing }) => listing === 'learner').length <= 1 &&
+    members.some(({ machine }) => machine === 'on')
+  );
+}
+
+/** Tries some faults without an interruption, and with one after each step. */
+async function tryFaults(chosen: readonly Fault[], alarms: readonly string[]): Promise<void> {
+  for (let steps = 0; ; steps++) {
+    const model = new ModelCluster(chosen, alarms);
+    model.stepsUntilInterruption = steps;
+    const way = (['finish', 'undo', 'abandon'] as const)[(steps + chosen.join().length) % 3];
+    const operator = new Operator(model, way);
+    await operator.bringToHealth().catch((error: Error) => {
+      assert.fail(`${chosen} with [${alarms}], interrupted after ${steps} steps, then ${way}: ${error.message}`);
+    });
+    if (!operator.wasInterrupted) {
+      return;
+    }
+  }
+}
+
+describe('a repair, from any state and with an interruption after each step', () => {
+  const alarmsFor = (chosen: readonly Fault[]) => [[], [chosen.includes('changed') ? 'CORRUPT' : 'NOSPACE']];
+  async function tryAll(choices: readonly (readonly Fault[])[]): Promise<void> {
+    for (const chosen of choices.filter(isPossible)) {
+      for (const alarms of alarmsFor(chosen)) {
+        await tryFaults(chosen, alarms);
+      }
+    }
+  }
+
+  it('ends with a healthy member', () => tryAll(combine(1)));
+
+  function sample(size: number, count: number): readonly (readonly Fault[])[] {
+    const random = seededRandom(122);
+    const choose = (): Fault => (random.below(5) < 2 ? 'none' : random.pick(allFaults));
+    return Array.from({ length: count }, () => Array.from({ length: size }, choose));
+  }
+
+  it('ends with three healthy members, for a sample', () => tryAll(sample(3, 12))).timeout(120_000);
+
+  it('ends with three healthy members @slow', () => tryAll(combine(3))).timeout(900_000);
+
+  it('ends with five healthy members, for a sample @slow', () => tryAll(sample(5, 100))).timeout(900_000);
+
+  it('takes one command for two faults that the plan foresees', async () => {
+    const cases: readonly (readonly [readonly Fault[], readonly string[]])[] = [
+      [['none', 'none', 'corrupted'], ['NOSPACE']],
+      [['expired', 'expired', 'corrupted'], []],
+      [['none', 'corrupted', 'corrupted'], []],
+    ];
+    for (const [chosen, alarms] of cases) {
+      const operator = new Operator(new ModelCluster(chosen, alarms));
+      await operator.bringToHealth();
+      assert.equal(operator.repairs, 1, chosen.join());
+    }
+  });
+
+  it('stops if it finds more than the plan has named', async () => {
+    const model = new ModelCluster(['expired', 'none', 'none'], []);
+    const observe = model.observe.bind(model);
+    model.observe = () => {
+      model.named('m3').data = model.named('m1').hasExpired ? 'good' : 'corrupted';
+      return observe();
+    };
+    const end = await new Operator(model).repair();
+    assert.equal(end !== 'interrupted' && isAction(end) && end.kind, 'replace');
+    assert.equal(model.named('m3').isParked, undefined);
+  });
+});
