@@ -35,6 +35,7 @@ export interface FactTypes {
   hasLog: boolean;
   host: string;
   isAccepted: boolean;
+  isDefragmenting: boolean;
   isPrefix: boolean;
   isSimilar: boolean;
   isUncertain: boolean;
@@ -162,7 +163,7 @@ export interface FactsByCode {
   'message.tooLarge': 'limit' | 'maxItems';
   'message.notAskedFor': 'maxBytes' | 'maxItems' | 'size';
   'request.tooLarge': 'bytes' | 'limit' | 'operations' | 'size';
-  'call.timeout': 'milliseconds';
+  'call.timeout': 'isDefragmenting' | 'milliseconds';
   'call.unsupported': 'limit' | 'metric' | 'observations';
   'call.failed': 'asked' | 'count' | 'operations';
   'snapshot.notDatabase': 'format';

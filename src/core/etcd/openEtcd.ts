@@ -11,6 +11,7 @@ import { EtcdStore, type Timeouts } from './etcdStore';
 import { rangeMethod } from './keyValueMessages';
 import { KineStore } from './kineStore';
 import { type ChannelOptions, MemberChannel } from './memberChannel';
+import { isDefragmenting } from './members/defragmentation';
 import { MemberAccess } from './members/memberAccess';
 import { versionOverHttp } from './members/versionOverHttp';
 import { requireOneCluster } from './requireOneCluster';
@@ -47,6 +48,7 @@ export interface EtcdOptions extends CallOptions {
 const defaultTimeouts: Required<Timeouts> = { connect: 5000, call: 10_000, range: 60_000, watch: 5000 };
 const maxMetricsEndpoints = 16;
 const maxVersionMilliseconds = 1500;
+const maxMetricsMilliseconds = 1500;
 const defaultMostReceivedBytes = 64 * 1024 * 1024;
 
 /**
@@ -76,6 +78,7 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const channels = endpoints.map(endpoint => new MemberChannel(endpoint, channelOptions));
   const credentials = options.auth?.username ? options.auth : undefined;
   const cluster = new Cluster(channels, credentials, timeouts.call, new ClusterHistory(options.history));
+  const access = new MemberAccess(cluster, endpoints, channelOptions, credentials !== undefined, metricsEndpoints);
   try {
     const { signal, onVersion } = options;
     const asking = onVersion && cluster.call(statusMethod, undefined, { timeoutMilliseconds: timeouts.call, signal });
@@ -90,7 +93,6 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
     if (options.transport?.hosts) {
       await requireOneCluster(cluster, channels, { timeoutMilliseconds: timeouts.connect, signal });
     }
-    const access = new MemberAccess(cluster, endpoints, channelOptions, credentials !== undefined, metricsEndpoints);
     const { etcdPrefixes = new Set<string>() } = options;
     for (const prefix of registryPrefixes) {
       etcdPrefixes.add(prefix);
@@ -104,11 +106,24 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
       // A member that was starting answers both now.
       const isLasting =
         blocked && (await checkAnswer(cluster, timeouts.call, options.signal).catch(() => 'blocked')) === 'blocked';
-      throw isLasting ? blocked : error;
+      throw isLasting ? blocked : await explainTimeout(error, access, options.signal);
     } finally {
+      access.close();
       cluster.close();
     }
   }
+}
+
+/** Returns the error, with the fact `isDefragmenting` if that is why the member has not answered. */
+async function explainTimeout(error: unknown, access: MemberAccess, signal: AbortSignal | undefined): Promise<unknown> {
+  if (!hasCode(error, 'call.timeout') || error.facts.endpoint === undefined) {
+    return error;
+  }
+  const { endpoint, milliseconds = maxMetricsMilliseconds } = error.facts;
+  const timeoutMilliseconds = Math.min(milliseconds, maxMetricsMilliseconds);
+  return (await isDefragmenting(access, endpoint, { timeoutMilliseconds, signal }))
+    ? new EtcdscopeError('call.timeout', { ...error.facts, isDefragmenting: true })
+    : error;
 }
 
 /** Returns a more precise error if the endpoint does not speak gRPC, but etcd answers there over HTTP, as behind `proxy_pass` of nginx. */

@@ -45,5 +45,15 @@ export function failureSentence(error: unknown, connections: KnownConnections): 
 
 /** Returns a few words for a tree item. */
 export function errorSummary(error: unknown): string {
-  return isEtcdscopeError(error) ? errorTexts()[error.code].summary : l10n.t('internal error');
+  if (!isEtcdscopeError(error)) {
+    return l10n.t('internal error');
+  }
+  if (error.facts.isDefragmenting) {
+    return l10n.t('defragmenting');
+  }
+  // A tunnel or a load balancer accepts the connection, and closes it if the member behind it is down.
+  if (error.code === 'connection.notEtcd' && error.facts.answer === 'closed') {
+    return l10n.t('not reachable');
+  }
+  return errorTexts()[error.code].summary;
 }

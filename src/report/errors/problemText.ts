@@ -2,9 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { NotAskedReason, Problem } from '../../core/health/healthFacts';
 import { ownNodesAdvice } from '../quorumText';
-import { writeSentence } from './errorSentences';
+import { errorSummary, writeSentence } from './errorSentences';
 import { errorSubject } from './errorSubject';
-import { errorTexts } from './errorTexts';
 import type { KnownConnections } from './knownConnections';
 
 export interface ProblemText {
@@ -44,11 +43,12 @@ export function problemText(
       ),
     };
   }
-  const { summary } = errorTexts()[code];
-  const subject = errorSubject(new EtcdscopeError(code, facts), connections);
+  const error = new EtcdscopeError(code, facts);
+  const summary = errorSummary(error);
+  const subject = errorSubject(error, connections);
   // Facts are collected within one deadline for all calls together. The time that remained for a single call is not
   // meaningful, and the setting for calls does not change it.
-  return code === 'call.timeout'
+  return code === 'call.timeout' && !facts.isDefragmenting
     ? {
         summary,
         sentence: l10n.t(

@@ -148,7 +148,11 @@ async function inquire(
     if (!isEtcdscopeError(error) || signal.aborted) {
       throw error;
     }
-    return { name, kind: 'inquiry', inquiry: { endpoint, error } };
+    return {
+      name,
+      kind: 'inquiry',
+      inquiry: { endpoint, error, isDefragmenting: error.facts.isDefragmenting === true },
+    };
   }
 }
 

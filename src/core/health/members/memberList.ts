@@ -1,5 +1,6 @@
 import { getOrCreate } from '../../base/collections';
 import type { ClusterMember, Intermediary, MemberCallOptions, MemberReader, MemberStatus, Members } from '../../etcd';
+import { isDefragmenting } from '../../etcd/members/defragmentation';
 import { isListOfProxies } from '../../etcd/members/intermediaries';
 import { type EndpointFacts, type Fact, notAsked, type Problem, settleAsFact } from '../healthFacts';
 import { metricsOwnerAt } from '../metrics/fetchMetrics';
@@ -66,6 +67,7 @@ function mostSpecificProblem(problems: readonly (Problem | undefined)[]): Proble
   const known = problems.filter(problem => problem !== undefined);
   const silent = ['connection.refused', 'connection.timeout', 'connection.unreachable', 'call.timeout', 'notAsked'];
   return (
+    known.find(({ facts }) => facts.isDefragmenting) ??
     known.find(({ code }) => !silent.includes(code)) ??
     known.find(({ code }) => code !== 'notAsked') ??
     known[0] ??
@@ -130,7 +132,7 @@ export class EndpointAnswers {
   }
 
   private async question(url: string): Promise<EndpointAnswer> {
-    const first = await settleAsFact(this.access.status(url, this.options));
+    const first = await this.askStatus(url);
     const intermediary =
       first.value || /^auth\./.test(first.problem.code)
         ? await this.access.intermediaryAt(url, this.options, first.value?.header.memberId)
@@ -149,6 +151,23 @@ export class EndpointAnswers {
     };
     this.answered.set(url, answer);
     return answer;
+  }
+
+  /** A status that does not come uses up the deadline, so the reason is asked for while it is pending. */
+  private async askStatus(url: string): Promise<Fact<MemberStatus>> {
+    const asking = settleAsFact(this.access.status(url, this.options));
+    const early = await Promise.race([asking, sleep(this.deadline.left / 2)]);
+    if (early) {
+      return early;
+    }
+    const checking = isDefragmenting(this.access, url, this.options);
+    // Not awaited if the status still arrives.
+    checking.catch(() => undefined);
+    const status = await asking;
+    if (status.problem?.code !== 'call.timeout' || !(await checking)) {
+      return status;
+    }
+    return { problem: { ...status.problem, facts: { ...status.problem.facts, isDefragmenting: true } } };
   }
 
   /**

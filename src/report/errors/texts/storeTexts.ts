@@ -264,8 +264,14 @@ export function storeTexts(): ErrorTexts<
     },
     'call.timeout': {
       summary: l10n.t('no answer in time'),
-      sentence: ({ cluster, fact }) =>
-        sentences(
+      sentence: ({ cluster, fact }) => {
+        if (fact('isDefragmenting')) {
+          return l10n.t(
+            '{cluster} is defragmenting its database, and serves nothing until it has finished. Wait for it. A restart only makes that take longer.',
+            { cluster },
+          );
+        }
+        return sentences(
           ending(fact('milliseconds'), milliseconds =>
             l10n.t('{cluster} did not answer within {seconds} seconds.', {
               cluster,
@@ -275,7 +281,8 @@ export function storeTexts(): ErrorTexts<
           fact('outcome') === 'unknown'
             ? l10n.t('If it happens again, increase the setting etcdscope.callTimeoutSeconds.')
             : l10n.t('Try again, or increase the setting etcdscope.callTimeoutSeconds.'),
-        ),
+        );
+      },
     },
     'call.unsupported': {
       summary: l10n.t('not supported'),
