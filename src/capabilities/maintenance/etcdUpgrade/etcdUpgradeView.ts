@@ -50,6 +50,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView<EtcdUpgrade
     .map(obstacle => obstacleFinding(obstacle, report))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level]);
   const own = decideVerdict(check, findings);
+  const hasSteps = !isFinished(report) && obstacles.every(({ id }) => id !== 'noTarget' && id !== 'unknownRelease');
   return {
     title: isDowngrade ? l10n.t('etcd Downgrade to {to}', { to }) : l10n.t('etcd Upgrade to {to}', { to }),
     facts: [
@@ -61,10 +62,9 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView<EtcdUpgrade
     verdict: concernVerdict(check.concern, own, own.level === 'good' ? '' : `${own.sentence}.`),
     sections: [
       ...(findings.length > 0 ? [{ title: l10n.t('Findings'), findings }] : []),
-      ...uncheckedSection(check),
-      { title: l10n.t('Steps'), steps: stepsOf(check) },
+      ...(hasSteps ? [...uncheckedSection(check), { title: l10n.t('Steps'), steps: stepsOf(check) }] : []),
       checkedSection(check),
-      ...(isDowngrade ? [commandSection(check)] : []),
+      ...(isDowngrade && hasSteps ? [commandSection(check)] : []),
     ],
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
@@ -73,6 +73,11 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView<EtcdUpgrade
       { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
     ],
   };
+}
+
+/** Returns true if all members already run the target. */
+function isFinished({ from, to, order }: EtcdUpgradeReport): boolean {
+  return from === to && order.length > 0 && order.every(({ isDone }) => isDone);
 }
 
 /** Returns the exact releases that run. */
@@ -107,6 +112,13 @@ function decideVerdict(check: EtcdUpgradeCheck, findings: readonly ReportFinding
       l10n.t('{count} more problems are listed below.', { count }),
     );
     return { level: 'bad', sentence: worst.title, detail: others.length === 0 ? advice : `${advice} ${more}` };
+  }
+  const unknown = check.report.obstacles.find(({ id }) => id === 'unknownRelease');
+  if (isFinished(check.report) && warnings === 0) {
+    return { level: 'information', sentence: l10n.t('All members already run etcd {to}', { to }), detail: '' };
+  }
+  if (unknown && warnings === 0) {
+    return { level: 'information', sentence: obstacleFinding(unknown, check.report).title, detail: '' };
   }
   if (warnings > 0) {
     return {
@@ -226,9 +238,13 @@ function stepsOf({ report }: EtcdUpgradeCheck): readonly ReportStep[] {
           ),
         ]
       : []),
-    ...order.map(({ name, isLeader, isDone }, index) =>
+    ...order.map(({ name, version, isLeader, isDone }, index) =>
       step(
-        describeNodeStep({ kind: 'replaceRelease', node: assumeSetup('other', { name }), version: recommended }),
+        describeNodeStep({
+          kind: 'replaceRelease',
+          node: assumeSetup('other', { name }),
+          version: isDone ? version : recommended,
+        }),
         [
           ...(isLeader && order.length > 1
             ? [l10n.t('It is the leader: move the leadership to a different member first.')]

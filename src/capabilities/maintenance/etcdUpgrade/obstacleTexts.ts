@@ -26,10 +26,19 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
       return {
         level: 'bad',
         title: l10n.t('There is no known direct way from etcd {from} to {to}', { from, to }),
-        text: l10n.t(
-          'etcd changes by one minor release at a time, and completes each change first. Choose one of the listed releases.',
-        ),
+        text: [
+          l10n.t('etcd changes by one minor release at a time, and completes each change first.'),
+          ...(obstacle.targets.length > 0 ? [l10n.t('The listed releases are the targets that etcdscope knows.')] : []),
+        ].join(' '),
         items: namesOf(obstacle.targets),
+      };
+    case 'unknownRelease':
+      return {
+        level: 'information',
+        title: l10n.t('etcdscope does not know etcd {0} yet', obstacle.release),
+        text: l10n.t(
+          'It cannot say which flags, steps or known issues apply. Update etcdscope, or follow the upgrade guide on etcd.io.',
+        ),
       };
     case 'membersUnknown':
       return {

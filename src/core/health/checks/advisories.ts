@@ -127,6 +127,16 @@ export function parseRelease(text: string): Release | undefined {
   return match ? [Number(match[1]), Number(match[2]), Number(match[3])] : undefined;
 }
 
+/** Distributions add suffixes of their own, such as `-k3s1`, to regular releases. */
+export function isPrerelease(version: string): boolean {
+  return /^v?[\d.]+-(alpha|beta|rc|pre)/.test(version);
+}
+
+/** Returns true for a minor release that came out after this list was checked. Nothing good or bad is known about it. */
+export function isUnknownRelease([major, minor]: Release): boolean {
+  return newestReleases.every(known => compareReleases([major, minor, 0], known) > 0);
+}
+
 export function compareReleases(a: Release, b: Release): number {
   return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
 }

@@ -1,4 +1,10 @@
-import { compareReleases, newestReleases, parseRelease, type Release } from '../../health/checks/advisories';
+import {
+  compareReleases,
+  isUnknownRelease,
+  newestReleases,
+  parseRelease,
+  type Release,
+} from '../../health/checks/advisories';
 import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
 import { conditionOf, wasNotAsked } from '../../health/members/quorum';
 import { hasEtcdSettings, type RefusedFlag, refusedFlags } from './etcdFlags';
@@ -32,6 +38,8 @@ export type UpgradeObstacle =
   | { readonly id: 'unreachable' | 'unknown' | 'learners'; readonly members: readonly string[] }
   | { readonly id: 'alarm'; readonly alarm: string; readonly members: readonly string[] }
   | { readonly id: 'noTarget'; readonly targets: readonly string[] }
+  /** The change can be possible, but the flags and the bugs of this minor release are unknown. */
+  | { readonly id: 'unknownRelease'; readonly release: string }
   | { readonly id: 'downgradeRunning'; readonly target: string }
   | { readonly id: 'outdated'; readonly members: readonly string[]; readonly required: string; readonly newest: string }
   | { readonly id: 'noSettings'; readonly source: string }
@@ -115,9 +123,6 @@ export function checkEtcdUpgrade(
   const from = downgradeTarget(facts) === to ? `${major}.${minor + 1}` : (clusterRelease(facts) ?? to);
   const isDowngrade = minor < parseMinor(from)[1];
   const change = { from, to, isDowngrade };
-  const targets = upgradeTargets(facts);
-  // A downgrade that is under way is an obstacle already.
-  const isPossible = from === to || targets.includes(to) || downgradeTarget(facts) !== undefined;
   const list = facts.memberList.value ?? [];
   const nameOf = namesIn(facts.members);
   const differences = records.map(({ source, members }) => ({ source, ...compareRecords(list, members) }));
@@ -127,7 +132,7 @@ export function checkEtcdUpgrade(
     checkedFlags: configurations.filter(({ text }) => hasEtcdSettings(text)).map(({ source }) => source),
     checkedDatabases: records.map(({ source }) => source),
     obstacles: [
-      ...(isPossible ? [] : [{ id: 'noTarget', targets } as const]),
+      ...targetObstacles(facts, change),
       ...clusterObstacles(facts),
       ...releaseObstacles(facts, change),
       ...configurations.flatMap(({ source, text }): UpgradeObstacle[] => {
@@ -150,6 +155,20 @@ export function checkEtcdUpgrade(
       }))
       .sort((a, b) => Number(a.isLeader) - Number(b.isLeader)),
   };
+}
+
+function targetObstacles(
+  facts: ClusterFacts,
+  { from, to }: { readonly from: string; readonly to: string },
+): readonly UpgradeObstacle[] {
+  const unknown = [to, from].find(release => isUnknownRelease(parseMinor(release)));
+  if (unknown !== undefined && Math.abs(parseMinor(to)[1] - parseMinor(from)[1]) <= 1) {
+    return [{ id: 'unknownRelease', release: unknown }];
+  }
+  const targets = upgradeTargets(facts);
+  // A downgrade that is under way is an obstacle already.
+  const isPossible = from === to || targets.includes(to) || downgradeTarget(facts) !== undefined;
+  return isPossible ? [] : [{ id: 'noTarget', targets }];
 }
 
 function clusterObstacles(facts: ClusterFacts): readonly UpgradeObstacle[] {
@@ -195,7 +214,7 @@ function releaseObstacles(
     // etcd.io, "Upgrade etcd from 3.4 to 3.5": the format of the write-ahead log changed.
     ...(from === '3.4' ? [{ id: 'authenticationFormat' } as const] : []),
     // Old records of members in the write-ahead log end their start (etcd-io/etcd#22804, fixed in 3.7.4).
-    ...(to === '3.7' ? [{ id: 'firstReleases' } as const] : []),
+    ...(to === '3.7' && from !== to ? [{ id: 'firstReleases' } as const] : []),
   ];
 }
 

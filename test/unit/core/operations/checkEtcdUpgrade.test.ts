@@ -37,6 +37,21 @@ describe('the check before an upgrade of etcd', () => {
     assert.deepEqual(refused, ['3.4', '3.7', '3.9']);
   });
 
+  it('has no verdict on a release that it does not know, and no steps for what it refuses or what is done', () => {
+    const answerOf = (members: readonly MemberFacts[], to: string) => {
+      const { verdict, sections } = etcdUpgradeView({ ...viewed, report: check(members, { to }) });
+      assert.ok(sections.every(({ steps }) => !steps));
+      return `${verdict.level}: ${verdict.sentence}`;
+    };
+    const halfway = [...running('3.7.5').slice(0, 2), ...running('3.8.0').slice(2)];
+    for (const members of [running('3.7.5'), halfway]) {
+      assert.equal(answerOf(members, '3.8'), 'information: etcdscope does not know etcd 3.8 yet');
+    }
+    assert.match(answerOf(running('3.7.5'), '3.9'), /^bad: There is no known direct way/);
+    assert.match(answerOf(running('3.8.0'), '3.6'), /^bad: There is no known direct way/);
+    assert.equal(answerOf(running('3.7.5'), '3.7'), 'information: All members already run etcd 3.7');
+  });
+
   it('offers only to complete a change that is under way', () => {
     const [first, second] = running('3.7.4');
     const [, , third] = running('3.6.17');
