@@ -17,7 +17,7 @@ import type { ClusterVerdict } from '../shared/connections/clusterStatus';
 const icons: Readonly<Record<CheckStatus, string>> = {
   ok: 'pass',
   warning: 'warning',
-  critical: 'warning',
+  critical: 'error',
   unknown: 'question',
 };
 
@@ -42,6 +42,7 @@ export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[]
     problems: isUnreached ? [problemText(outcome.error, wording).sentence] : grave.map(({ found }) => found),
     hasPlaintext: grave.some(({ id }) => id === 'secretsEncryption'),
     isOutage: outage !== undefined,
+    isCritical: grave.some(({ status }) => status === 'critical'),
     icon: outage ? 'error' : icons[verdict],
     checkedAt: takenAtOf(outcome),
     command: reportCommand(outcome.configuration.id),

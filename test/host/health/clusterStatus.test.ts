@@ -47,7 +47,7 @@ describe('the status of a cluster', () => {
     await etcd?.stop();
   });
 
-  it('is one entry for all checks, red only during an outage', async () => {
+  it('is one entry for all checks, red during an outage and for a critical finding', async () => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
     const { connections } = servicesOver(store, log, { id: 'a)b', name: 'production', endpoints: etcd.endpoints });
     const status = new ClusterStatus(connections, memoryStorage());
@@ -61,6 +61,8 @@ describe('the status of a cluster', () => {
       assert.deepEqual(shown(), ['$(pass) production: 9 Secrets in plaintext', 'statusBarItem.warningBackground']);
       status.set('a)b', { ...healthy, problems: ['2 of 3 voting members are reachable.'], icon: 'warning' });
       assert.deepEqual(shown(), ['$(warning) production: 2 problems', 'statusBarItem.warningBackground']);
+      status.set('a)b', { ...healthy, problems: ['…'], icon: 'error', isCritical: true });
+      assert.deepEqual(shown(), ['$(error) production: 2 problems', 'statusBarItem.errorBackground']);
       status.set('a)b', { ...healthy, threat: 'member not reachable', problems: ['…', '…'], icon: 'warning' });
       assert.equal(shown()[0], '$(warning) production: member not reachable, 2 more');
       status.set('a)b', { ...healthy, summary: 'quorum lost', problems: ['…'], icon: 'error', isOutage: true });

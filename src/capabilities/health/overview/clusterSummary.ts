@@ -18,8 +18,10 @@ export interface CheckResult {
   readonly hasPlaintext?: boolean;
   /** True for a check of one subject, whose good result says nothing about the health of the cluster. */
   readonly isPartial?: boolean;
-  /** True for a lost quorum or an alarm: etcd does not accept writes, or its data must not be trusted. Only outages are shown in red. */
+  /** True for a lost quorum or an alarm: etcd does not accept writes, or its data must not be trusted. */
   readonly isOutage: boolean;
+  /** True if one of the problems is critical. Like an outage, that is shown in red. */
+  readonly isCritical?: boolean;
 }
 
 /** What the connection itself knows, without a check. */

@@ -181,7 +181,7 @@ export class ClusterStatus extends DisposableOwner {
       label: l10n.t('etcd cluster {0}', text),
       command:
         more > 0 ? { command: commands.showOverview, arguments: ['all'], title: l10n.t('All Clusters') } : details,
-      background: chooseBackground(urgency),
+      background: chooseBackground(first),
     });
   }
 }
@@ -193,12 +193,12 @@ function chooseIcon(urgency: Urgency, worst: ClusterVerdict | undefined): string
   return urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question');
 }
 
-function chooseBackground(urgency: Urgency): 'error' | 'warning' | undefined {
-  if (urgency === 'outage') {
-    return 'error';
-  }
+function chooseBackground({ urgency, verdicts }: RankedCluster): 'error' | 'warning' | undefined {
   // The result of a closed connection is outdated, so it has no color.
-  return ['threat', 'findings'].includes(urgency) ? 'warning' : undefined;
+  if (!['outage', 'threat', 'findings'].includes(urgency)) {
+    return undefined;
+  }
+  return urgency === 'outage' || verdicts.some(({ isCritical }) => isCritical) ? 'error' : 'warning';
 }
 
 function listTooltip(standings: readonly RankedCluster[]): vscode.MarkdownString {
