@@ -122,7 +122,13 @@ function drawSection(view: ReportSection<Button>): HTMLElement {
     ...(seats ? [element('div', { class: 'seats-rows' }, ...seats.flatMap(drawSeats))] : []),
     ...(steps ? [element('ol', { class: 'steps' }, ...steps.map(drawStep))] : []),
     ...(findings
-      ? [element('div', { class: 'findings' }, ...findings.map(view.isBrief ? drawBriefFinding : drawFinding))]
+      ? [
+          element(
+            'div',
+            { class: 'findings' },
+            ...findings.map(each => (view.isBrief && !each.isUrgent ? drawBriefFinding(each) : drawFinding(each))),
+          ),
+        ]
       : []),
     ...(view.tasks ? [drawTasks(view.tasks, act)] : []),
     ...(view.lines ? [drawLines(view.lines, act)] : []),

@@ -379,7 +379,9 @@ async function printAnswer(
   const { report, result, gaps } = found;
   const isFailure = (level: Level) => level === 'bad' || (level === 'warning' && options.failOn === 'warning');
   const isFailed =
-    gaps.length > 0 || (capability.fails?.(result) ?? verdictsOf(report).some(({ level }) => isFailure(level)));
+    gaps.length > 0 ||
+    report.hasFailed === true ||
+    (capability.fails?.(result) ?? verdictsOf(report).some(({ level }) => isFailure(level)));
   const writers: Readonly<Record<string, () => string>> = {
     table: () =>
       textOfReport(report, { ...(options.out === undefined && terminal.text), showsAll: options.all === true }),

@@ -1,5 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { groupBy } from '../core/base/collections';
+import type { Unavailability, UnavailableMember } from '../core/health/members/judgeMembers';
 import type { MemberState } from '../core/health/members/memberState';
+import { firstNames, nameText, numberText } from './messageText';
 
 /** Returns the state of a member in a few words, for a cell of a table. Health, Diagnose and Repair use the same ones. */
 export function describeMemberState(state: MemberState): string {
@@ -31,4 +34,61 @@ export function describeMemberState(state: MemberState): string {
     case 'notAsked':
       return l10n.t('not asked');
   }
+}
+
+const maxNames = 3;
+
+function listNames(names: readonly string[]): string {
+  return firstNames(names.toSorted(), maxNames, nameText);
+}
+
+/** Returns that members differ from a majority, without a period. */
+export function describeOutvoted(names: readonly string[]): string {
+  return names.length === 1
+    ? l10n.t('{0} has different data than the other members', listNames(names))
+    : l10n.t('{0} have different data than the other members', listNames(names));
+}
+
+/** Returns which members serve nothing, and how many more can fail, without a period. */
+export function describeUnavailable({ members, tolerance }: Unavailability): string {
+  const parts = [...groupBy(members, ({ reason }) => reason)].map(([reason, group]) =>
+    describeReason(
+      reason,
+      group.map(({ name }) => name),
+    ),
+  );
+  return [...parts, ...(tolerance === undefined ? [] : [describeTolerance(tolerance)])].join('; ');
+}
+
+function describeReason(reason: UnavailableMember['reason'], all: readonly string[]): string {
+  const names = listNames(all);
+  const isOne = all.length === 1;
+  switch (reason) {
+    case 'down':
+      return isOne ? l10n.t('{0} is down', names) : l10n.t('{0} are down', names);
+    case 'silent':
+      return isOne ? l10n.t('{0} does not answer', names) : l10n.t('{0} do not answer', names);
+    case 'unreachable':
+      return isOne
+        ? l10n.t('{0} is not reachable from this machine', names)
+        : l10n.t('{0} are not reachable from this machine', names);
+    case 'cutOff':
+      return isOne ? l10n.t('{0} is cut off from a majority', names) : l10n.t('{0} are cut off from a majority', names);
+    case 'defragmenting':
+      return isOne ? l10n.t('{0} is defragmenting', names) : l10n.t('{0} are defragmenting', names);
+  }
+}
+
+function describeTolerance(tolerance: number): string {
+  if (tolerance === 0) {
+    return l10n.t('one more failure loses quorum');
+  }
+  return tolerance === 1
+    ? l10n.t('one more member can fail')
+    : l10n.t('{0} more members can fail', numberText(tolerance));
+}
+
+/** Returns what to do about a member that is defragmenting. */
+export function adviseOnDefragmenting(): string {
+  return l10n.t('It serves nothing until it has finished. Wait for it. A restart only makes that take longer.');
 }

@@ -31,6 +31,8 @@ export interface ReportFinding<Own extends Button = never> {
   readonly action?: ReportAction<Own>;
   /** The steps after {@link action}. */
   readonly nextActions?: readonly ReportAction<Own>[];
+  /** True if it is shown in full even in a section that {@link ReportSection.isBrief}. */
+  readonly isUrgent?: boolean;
   /** The state of its objects in the list of the report, which a button filters by. */
   readonly listedState?: string;
 }
@@ -269,6 +271,8 @@ export interface ReportView<Own extends Button = never> {
   readonly verdictActions?: readonly ReportAction<Own>[];
   /** The answer to a second question, below the first. It is less urgent, but its level can be worse. */
   readonly secondVerdict?: Verdict;
+  /** True if the command line ends with 1, even if the verdict is only a warning. */
+  readonly hasFailed?: boolean;
   readonly sections: readonly ReportSection<Own>[];
   readonly actions: readonly ReportAction<Own>[];
 }

@@ -29,6 +29,8 @@ export interface TcpProxy {
    * Once a request matches, its connection passes nothing to the client any more. The request itself still arrives, unless `isLost`.
    */
   loseResponseTo(matches: (request: Buffer) => boolean, options?: { readonly isLost: boolean }): void;
+  /** From now on, a request that matches closes its connection and does not arrive. */
+  refuse(matches: (request: Buffer) => boolean): void;
   /** As {@link cut}, with a TCP reset instead of an orderly end. */
   reset(): void;
   /** New connections go to this port from now on. */
@@ -47,6 +49,7 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
   let answeredBytes = 0;
   let bytesUntilCut = Number.POSITIVE_INFINITY;
   let losing: { readonly matches: (request: Buffer) => boolean; readonly isLost: boolean } | undefined;
+  let isRefused = (_request: Buffer) => false;
   const silenced = new WeakSet<Socket>();
   let replacing: readonly [text: string, replacement: string] | undefined;
 
@@ -58,6 +61,10 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
   const forward = (from: Socket, to: Socket, isAnswer: boolean) => {
     let previous = Promise.resolve();
     from.on('data', (chunk: Buffer) => {
+      if (!isAnswer && isRefused(chunk)) {
+        from.destroy();
+        return;
+      }
       if (!isAnswer && losing?.matches(chunk)) {
         silenced.add(from);
         const { isLost } = losing;
@@ -127,6 +134,9 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
     },
     delay: value => {
       milliseconds = value;
+    },
+    refuse: matches => {
+      isRefused = matches;
     },
     narrow: value => {
       bytesPerSecond = value;

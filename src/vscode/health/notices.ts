@@ -74,7 +74,8 @@ export function notifyProblems(outcome: HealthOutcome, problems: ReadonlySet<Che
 
 async function notify(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wording: Wording): Promise<void> {
   const { id: connectionId, name } = outcome.configuration;
-  const views = outcome.kind === 'examined' ? checkViews(outcome, wording).filter(({ id }) => problems.has(id)) : [];
+  const all = outcome.kind === 'examined' ? checkViews(outcome, wording) : [];
+  const views = all.filter(({ id, includes = id }) => problems.has(id) || problems.has(includes));
   const grave = views.filter(({ id }) => !isAboutExposure(id));
   const isCritical = outcome.kind === 'unreached' || grave.some(({ status }) => status === 'critical');
   const reason = outcome.kind === 'examined' ? verdictReason(views) : problemText(outcome.error, wording).sentence;

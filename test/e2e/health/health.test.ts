@@ -9,6 +9,8 @@ import { activeFrame, panelPage } from '../support/panel';
 import { runCommand } from '../support/quickInput';
 import { openViewContainer, treeRow } from '../support/tree';
 
+const memberDown = 'member3 is down; one more failure loses quorum';
+
 describe('checking the health of a cluster', () => {
   let etcd: RunningEtcd;
 
@@ -44,8 +46,9 @@ describe('checking the health of a cluster', () => {
     await haveThirdFollow(etcd);
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
-    await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).last().waitFor();
-    assert.match((await report().locator('.verdict').first().textContent()) ?? '', /^Warning.*of 3.*\d+ passed/s);
+    await report().getByRole('heading', { name: memberDown }).last().waitFor();
+    assert.match((await report().locator('.verdict').first().textContent()) ?? '', /^Warning.*member3.*\d+ passed/s);
+    await report().getByRole('button', { name: 'Diagnose' }).waitFor();
     assert.equal(await page.locator('.tab', { hasText: 'Health: production' }).count(), 1);
     await checkPage('health report');
     await report().locator('.folded > summary').getByText('Members', { exact: true }).click();
@@ -64,7 +67,7 @@ describe('checking the health of a cluster', () => {
 
   it('shows the new report, not the text that VS Code still has of one whose tab was closed', async () => {
     const { page } = workbench();
-    const unhealthy = report().getByRole('heading', { name: '1 of 3 members is unhealthy' });
+    const unhealthy = report().getByRole('heading', { name: memberDown });
     // An open report is also renewed automatically, and would not show when the command has ended.
     await closeAllEditors(page);
     await etcd.members[2]?.restart();
@@ -85,7 +88,7 @@ describe('checking the health of a cluster', () => {
     // Not the page's own reload, which may come before VS Code has stored what is open.
     await runCommand(page, 'Developer: Reload Window');
     await eventually('the window to reload', () => before.isDetached());
-    await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
+    await report().getByRole('heading', { name: memberDown }).waitFor();
     await screenshot('health report reloaded');
   });
 

@@ -154,10 +154,9 @@ describe('the member dashboard', function () {
       assert.match(await reportOf(), /3 members/);
       await etcd.members[0]?.kill();
       await eventually('the report to name the quorum', async () =>
-        assert.match(await reportOf(), /2 of 3 voting members reachable; if one more fails/),
+        assert.match(await reportOf(), /member1 is down; one more failure loses quorum/),
       );
-      const [, suggested = ''] = /--endpoints=(\S+)/.exec(await reportOf()) ?? [];
-      assert.deepEqual(suggested.split(',').sort(), [...etcd.endpoints].sort());
+      assert.match(await reportOf(), /etcdscope diagnose( --ssh \S+){3}/);
     } finally {
       await etcd.members[0]?.restart();
       await setConnections([{ id: connectionId, name: 'Watched', endpoints: etcd.endpoints }]);

@@ -130,6 +130,11 @@ describe('facts of a health check @oldEtcd', function () {
       const { status, members, measured } = check(facts, 'hashKv');
       assert.deepEqual([status, measured?.hashes, measured?.compared], ['critical', 2, 3]);
       assert.equal(new Set(members?.map(({ details }) => details?.[0])).size, 2);
+      assert.deepEqual(measured?.outvoted, ['member3']);
+      assert.deepEqual(
+        members?.filter(finding => finding.status !== 'ok').map(({ name }) => name),
+        ['member3'],
+      );
     }));
 
   it('do not take a member that lags for one with different data', () =>

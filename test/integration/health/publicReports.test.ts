@@ -325,8 +325,9 @@ describe('a situation from a public report', function () {
       const all = await open();
       const assertFound = async () => {
         const { text, verdict } = await healthOf(all, etcd.endpoints);
-        assert.match(verdict.sentence, /^The members hold different data: /);
-        assert.match(text, /`member2` · \S+ · revision 21\n- `member3` · \S+ · revision 1\n/);
+        assert.match(verdict.sentence, /^member3 has different data than the other members$/);
+        assert.match(text, /`member3` · \S+ · revision 1\n/);
+        assert.match(text, /^etcdscope repair --ssh NODE1 --ssh NODE2 --ssh NODE3 --replace member3$/m);
       };
       // The hashes at revision 1 are equal.
       await assertFound();
@@ -353,7 +354,7 @@ describe('a situation from a public report', function () {
       });
       assert.deepEqual(
         [headlineOf(facts)?.level, headlineOf(facts)?.sentence],
-        ['bad', 'The members hold different data.'],
+        ['bad', 'member3 has different data than the other members.'],
       );
 
       const saved = await saveSnapshot(store, join(folder, 'a.db'));

@@ -56,7 +56,8 @@ it('members that left or never came are named, and not called unhealthy', () =>
     const findings = findingsOf(outcome);
     const buttonOf = (title: string) => findings.find(finding => finding.title === title)?.action?.label;
     assert.equal(buttonOf(`This connection has an endpoint that no member uses: ${old}`), 'Edit Connection…');
-    assert.equal(buttonOf('A learner was added but has never started'), 'Remove Member…');
+    const learner = findings.find(({ title }) => title.includes('was added as a learner, and has never started'));
+    assert.equal(learner?.action?.label, 'Remove Member…');
     const all = findings.map(({ title, commands }) => [title, ...commands].join('\n')).join('\n');
     assert.match(all, /member remove [0-9a-f]+/);
     assert.doesNotMatch(all, /unhealthy|promote/);

@@ -29,6 +29,21 @@ describe('the texts of the health checks', () => {
     });
   }
 
+  it('says of a release that is newer than its list neither that it is good, nor that it is bad', () => {
+    const foundFor = (version: string) => {
+      const facts = three(memberFacts(2n, { status: statusFacts(2n, { version }) }));
+      return checkViews({ ...sampleResult([]), facts, report: evaluateHealth(facts) }, wording)
+        .filter(({ id }) => id === 'versionSupported' || id === 'versionKnownBad')
+        .map(({ status, found }) => `${status}: ${found}`);
+    };
+    assert.deepEqual(foundFor('3.99.0'), Array(2).fill('unknown: etcdscope does not know etcd 3.99.0 yet'));
+    assert.deepEqual(foundFor('3.99.0-alpha.0'), [
+      'warning: etcd 3.99.0-alpha.0 is a pre-release',
+      'unknown: etcdscope does not know etcd 3.99.0-alpha.0 yet',
+    ]);
+    assert.match(foundFor('3.5.36-k3s1').join(), /^ok: .*,ok: /);
+  });
+
   it('tells each check by a name of its own', () => {
     const names = checkViews(sampleResult(checkIds.map(id => sampleCheck(id, 'ok'))), wording).map(({ name }) => name);
     assert.equal(new Set(names).size, names.length);
@@ -116,12 +131,12 @@ describe('the texts of the health checks', () => {
     };
     assert.match(viewOf()?.found ?? '', /active, although all members now hold equal data at revision 5000/);
     assert.match(viewOf()?.advice.text ?? '', /^If the corrupted member has been replaced, run `etcdctl alarm disarm`/);
-    for (const member of [
-      memberFacts(2n, { hash: { value: { hash: 54321, compactRevision: 1000n } } }),
-      memberFacts(2n, { hash: { problem: timeout } }),
-    ]) {
-      assert.match(viewOf(member)?.found ?? '', /the members disagree about the data/);
-    }
+    const different = memberFacts(2n, { hash: { value: { hash: 54321, compactRevision: 1000n } } });
+    assert.equal(viewOf(different)?.found, 'CORRUPT alarm: member2 has different data than the other members');
+    assert.match(
+      viewOf(memberFacts(2n, { hash: { problem: timeout } }))?.found ?? '',
+      /the members disagree about the data/,
+    );
   });
 
   it('gives the reason of a member that answered for what nobody told', () => {
@@ -145,7 +160,7 @@ describe('the texts of the health checks', () => {
       const configuration = { ...sample.configuration, endpoints: ['https://10.0.0.1:2379'] };
       return { ...sample, configuration, facts, report: evaluateHealth(facts) };
     };
-    const facts = three(unreachable(1n));
+    const facts = three(unreachable(1n), unreachable(2n), memberFacts(3n, { linearizableRead: { problem: timeout } }));
     const view = checkViews(resultOf(facts), wording).find(({ id }) => id === 'endpointHealth');
     assert.match(view?.advice.commands?.[0] ?? '', /--endpoints=(https:\/\/10\.0\.0\.[123]:2379,?){3} /);
     const lastMemberList = facts.memberList.value ?? [];

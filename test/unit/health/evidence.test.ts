@@ -11,7 +11,7 @@ import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { largestField } from '../../../src/core/kubernetes/largestField';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { assertIncludes } from '../../support/eventually';
-import { healthFacts, memberFacts, metricsFacts, statusFacts, statusOf } from '../../support/healthFacts';
+import { healthFacts, memberFacts, metricsFacts, statusFacts, statusOf, timeout } from '../../support/healthFacts';
 import { MemoryReader } from '../../support/memoryReader';
 import { sampleCheck, sampleResult } from './samples';
 
@@ -29,10 +29,15 @@ describe('the advice of a health check', () => {
           memberFacts(BigInt(index + 1), { hash: { value: { hash, compactRevision: 0n } } }),
         ),
       });
-    assert.match(textOf(withHashes(1, 1, 2)), /Remove the member that disagrees with the majority/);
-    for (const facts of [withHashes(1, 2, 3), withHashes(1, 2)]) {
-      assert.match(textOf(facts), /No majority of the members agrees.*restore all members from one snapshot/);
-      assert.doesNotMatch(textOf(facts), /Remove the member/);
+    assert.match(textOf(withHashes(1, 1, 2)), /member3 has different data.*repair .* --replace member3\n/s);
+    const unhashed = [3n, 4n, 5n].map(id => memberFacts(id, { hash: { problem: timeout } }));
+    const twoOfFive = healthFacts({ members: [...withHashes(1, 2).members, ...unhashed] });
+    for (const facts of [withHashes(1, 2, 3), withHashes(1, 2), twoOfFive]) {
+      assert.match(
+        textOf(facts),
+        /No majority of the members is known to agree.*restore all members from one snapshot/,
+      );
+      assert.doesNotMatch(textOf(facts), /--replace/);
     }
   });
 

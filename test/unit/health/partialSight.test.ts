@@ -54,7 +54,7 @@ describe('the health report of a connection that reaches only a part of the clus
   it('still reports a member that was not asked if no other member is connected to it', () => {
     const lonely = (id: bigint) => memberFacts(id, { metrics: metricsFacts(id, { activePeers: [] }) });
     const { text } = reportOf(three(lonely(1n), notAsked(2n), memberFacts(3n, { metrics: { problem: timeout } })));
-    assert.match(text, /1 of 3 members is unhealthy/);
+    assert.match(text, /member2 is down; one more failure loses quorum/);
     assert.match(text, /`member2` .+ no other member is connected to it/);
   });
 

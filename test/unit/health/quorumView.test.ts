@@ -131,7 +131,7 @@ describe('the quorum in words', () => {
     assert.deepEqual(
       quorum?.voters.slice(0, 2).map(({ name, isUp, isReachable, stateText }) => [name, isUp, isReachable, stateText]),
       [
-        ['member2', false, true, 'Does not serve reads'],
+        ['member2', false, true, 'Cut off from a majority'],
         ['member1', false, false, 'Connection refused'],
       ],
     );
@@ -176,7 +176,7 @@ describe('the quorum in words', () => {
 
   it('names the only member that it has seen before, and offers a diagnosis', () => {
     const { quorum: _, ...rest } = clusterOf([unreachable(1)], { members: [] });
-    const shown = quorumView(rest, context, undefined, [unreachable(1)]);
+    const shown = quorumView(rest, context, undefined, [{ member: unreachable(1) }]);
     assert.match(`${shown?.sentence} ${shown?.remedy}`, /^\S+, the only member, is not reachable\. diagnose$/);
   });
 

@@ -30,10 +30,10 @@ describe('the remedies of a health report', () => {
     const findings = findingsOf(three(memberFacts(1n, blocked), unreachable(2n), unreachable(3n)));
     assert.match(findings[0]?.title ?? '', /^Quorum is lost: 1 of 3 /);
     assert.deepEqual(buttonsOf(findings[0]), ['Diagnose', 'Save Snapshot…', 'Restore Plan…']);
-    assert.match(findings[1]?.title ?? '', /^All 3 members are unhealthy$/);
+    assert.match(findings[1]?.title ?? '', /^member2, member3 do not answer$/);
     assert.deepEqual(findings.slice(1).flatMap(buttonsOf), ['Diagnose']);
     const oneDown = findingsOf(three(unreachable(2n)));
-    assert.deepEqual(oneDown.flatMap(buttonsOf), ['Diagnose', 'Replace Member…']);
+    assert.deepEqual(oneDown.flatMap(buttonsOf), ['Diagnose']);
   });
 
   describe('if etcd is slow', () => {

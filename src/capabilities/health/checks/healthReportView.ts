@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
+import { alwaysThreatensService } from '../../../core/health/checkTraits';
+import { hasUnhealthyMember } from '../../../core/health/members/judgeMembers';
 import { conditionOf } from '../../../core/health/members/quorum';
 import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
@@ -67,7 +69,7 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
   };
 }
 
-/** Returns the report for a tab, which folds all details and never calls an outdated result good. */
+/** Returns the report for a tab, which folds the details of what can wait, and never calls an outdated result good. */
 export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
   const view = healthReport(outcome, options);
   if (outcome.kind === 'unreached') {
@@ -86,7 +88,7 @@ export function healthPage(outcome: HealthOutcome, options: ReportOptions): Repo
   };
 }
 
-type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'secondVerdict' | 'sections'>;
+type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'secondVerdict' | 'hasFailed' | 'sections'>;
 
 function examined(result: HealthResult, { wording }: ReportOptions): Content {
   const { configuration, facts, report } = result;
@@ -104,6 +106,8 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
     takenAt: report.takenAt,
     verdict: verdict as Verdict,
     ...(secondVerdict && { secondVerdict }),
+    // As Diagnose and Repair do, although the cluster still works.
+    hasFailed: report.verdicts.operation !== undefined && hasUnhealthyMember(facts),
     sections: [
       ...findingSection(result, views),
       ...(facts.kine ? [] : [memberSection(result, wording)]),
@@ -137,6 +141,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       // As one block: the commands build on each other.
       commands: commandsToShow.length === 0 ? [] : [commandsToShow.join('\n')],
       ...actionsOf(view.remedies.filter(isPossible)),
+      ...(alwaysThreatensService(view.id) && { isUrgent: true }),
     };
   });
   return findings.length === 0 ? [] : [{ title: l10n.t('What Needs Attention'), findings }];
@@ -154,7 +159,6 @@ function actionsOf(remedies: readonly AdviceAction[]): Pick<ReportFinding, 'acti
     planRestore: l10n.t('Restore Plan…'),
     promoteMember: l10n.t('Promote Member…'),
     removeMember: l10n.t('Remove Member…'),
-    replaceMember: l10n.t('Replace Member…'),
     saveSnapshot: l10n.t('Save Snapshot…'),
   };
   const [action, ...nextActions] = remedies.map(remedy => ({ id: remedy, label: labels[remedy] }));

@@ -1,4 +1,5 @@
 import { visible } from '../../../core/base/visible';
+import { countStatuses } from '../../../core/health/evaluateHealth';
 import { problemText } from '../../../report/errors/problemText';
 import { firstTexts } from '../../../report/messageText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';
@@ -33,9 +34,10 @@ function examinedLines(result: HealthResult, wording: Wording): readonly string[
     `${statusSymbols[report.verdict]} ${head} (${[...clusterText(facts), timeText(report.takenAt)].join(', ')})`,
     ...firstTexts(grave, maxFindings, ({ status, found, members: named }) => {
       const concerned = named.filter(member => member.status === status).map(({ name, endpoint }) => name || endpoint);
-      return `${statusSymbols[status]} ${found}${concerned.length > 0 ? ` (${concerned.slice(0, 5).join(', ')})` : ''}`;
+      const isNamed = concerned.every(name => found.includes(name));
+      return `${statusSymbols[status]} ${found}${isNamed ? '' : ` (${concerned.slice(0, 5).join(', ')})`}`;
     }),
     ...(grave.length === 0 ? [verdictReason(views)] : []),
-    countsText(report),
+    countsText({ counts: countStatuses(views) }),
   ];
 }

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorCode } from '../../../core/base/errors';
 import { usesPowerShell } from '../../../core/base/localShell';
+import { shellWord } from '../../../core/base/shellWord';
 import type { Allowance } from '../../../core/health/checks/checkResult';
 import { spaceUses } from '../../../core/health/checks/checkTools';
 import { compareUrgency, isThreatToService } from '../../../core/health/checkTraits';
-import { type HealthFacts, notAsked } from '../../../core/health/healthFacts';
+import { type HealthFacts, type MemberFacts, notAsked } from '../../../core/health/healthFacts';
 import type {
   CheckId,
   CheckOf,
@@ -13,12 +14,14 @@ import type {
   Limit,
   MemberFinding,
 } from '../../../core/health/healthReport';
+import { findOutvoted } from '../../../core/health/members/judgeMembers';
 import { needsOwnHost } from '../../../core/health/members/ownNodes';
 import { sshHosts, wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { levelOfStatus, levelRanks } from '../../../report/levels';
+import { maxMembers } from '../../../report/membersView';
 import { ageText } from '../../../report/messageText';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import { withoutPeriod } from '../../../report/sentences';
@@ -56,14 +59,36 @@ export interface CheckView {
   /** The buttons, in the order of their use. */
   readonly remedies: readonly AdviceAction[];
   readonly alert: Alert | undefined;
+  /** A check that has no view, because this one states its finding too. */
+  readonly includes?: CheckId;
 }
 
-/** Returns the texts of all checks in a report, the most severe first. */
+/** Returns the texts of the checks in a report, the most severe first. A member that is down is one finding, with its name. */
 export function checkViews(result: HealthResult, wording: Wording): readonly CheckView[] {
   const texts = checkTexts();
   const cluster = clusterOf(result);
   const { facts } = result;
-  return inOrder(result.report.checks).map(check => viewOf(check, textOf(check, texts), { cluster, facts, wording }));
+  const views = inOrder(result.report.checks).map(check =>
+    viewOf(check, textOf(check, texts), { cluster, facts, wording }),
+  );
+  if (!isQuorumExplained(result.report.checks)) {
+    return views;
+  }
+  const alert = views.find(({ id }) => id === 'quorum')?.alert;
+  return views
+    .filter(({ id }) => id !== 'quorum')
+    .map(view => (view.id === 'endpointHealth' ? { ...view, alert, includes: 'quorum' } : view));
+}
+
+/** Returns true if the finding about the members says all that the one about the quorum does: who is missing, and how many more can fail. */
+function isQuorumExplained(checks: readonly HealthCheck[]): boolean {
+  const quorum = checks.find(check => check.id === 'quorum');
+  const members = checks.find(check => check.id === 'endpointHealth');
+  return (
+    quorum?.status === 'warning' &&
+    members?.status === 'warning' &&
+    members.measured?.unavailable?.tolerance !== undefined
+  );
 }
 
 function textOf<Id extends CheckId>({ id }: Pick<CheckOf<Id>, 'id'>, texts: CheckTexts): CheckText<Id> {
@@ -190,7 +215,9 @@ function clusterOf(result: HealthResult): Cluster {
     ),
     hasQuorum: facts.quorum?.isProven !== false,
     hasInvalidCertificate: facts.members.some(({ status }) => invalidCertificate.has(status.problem?.code)),
-    hasNoMajority: hasNoMajority(result),
+    outvoted: findOutvoted(facts).map(member => identifyMember(member, facts)),
+    onNodes: (command, args = []) =>
+      ['etcdscope', command, ...listHostOptions(result), ...args.map(shellWord)].join(' '),
     isKine: facts.kine !== undefined,
     hasTls: reached.every(endpoint => endpoint.startsWith('https:')),
     isFullOfCurrentData: isFullOfCurrentData(facts),
@@ -202,12 +229,18 @@ function clusterOf(result: HealthResult): Cluster {
   };
 }
 
-/** Returns true if all voting members were compared, and no majority of them has the same revision or hash. */
-function hasNoMajority({ report, facts }: HealthResult): boolean {
-  const { status, members = [] } = report.checks.find(({ id }) => id === 'hashKv') ?? {};
-  const states = members.flatMap(({ details }) => (details ? [details.join()] : []));
-  const largest = Math.max(0, ...states.map(state => states.filter(other => other === state).length));
-  return status === 'critical' && states.length === facts.members.length && largest * 2 <= states.length;
+/** Returns the name of a member, or its ID if the name is ambiguous, or would not be one word in a list. */
+function identifyMember({ id, name }: MemberFacts, { members }: HealthFacts): string {
+  const isUsable = /^\w[\w.-]*$/.test(name) && members.filter(other => other.name === name).length === 1;
+  return isUsable ? name : id.toString(16);
+}
+
+/** Returns one `--ssh` for each member: the hosts of the connection if it has them all, or else placeholders. */
+function listHostOptions({ configuration, facts }: HealthResult): readonly string[] {
+  const hosts = sshHosts(configuration);
+  const started = facts.members.filter(({ isStarted }) => isStarted).slice(0, maxMembers);
+  const all = hosts.length >= started.length ? hosts : started.map((_, index) => `NODE${index + 1}`);
+  return all.map(host => `--ssh ${shellWord(host)}`);
 }
 
 /** bbolt needs up to twice the size of its values, so little can be freed if they take most of the file. */

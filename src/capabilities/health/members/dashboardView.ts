@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { parseRoute } from '../../../core/base/routeName';
 import { failedMemberStatus } from '../../../core/health/checks/checkTools';
-import type { ClusterFacts, EndpointFacts, MemberFacts } from '../../../core/health/healthFacts';
+import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
+import { judgeMembers } from '../../../core/health/members/judgeMembers';
 import { findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
@@ -15,7 +16,7 @@ import type { Level } from '../../../report/verdict';
 import { localTime } from '../../history/timeSpanTexts';
 import { memberIdText, memberKey, memberName } from './memberFacts';
 import { metricsNotes } from './memberNotes';
-import { maxEndpoints, memberView, noFacts, roleOf, roleText } from './memberView';
+import { findKnown, type KnownMember, maxEndpoints, memberView, noFacts, roleOf, roleText } from './memberView';
 import { quorumView } from './quorumView';
 import { tilesView } from './tilesView';
 import type { ViewContext } from './viewContext';
@@ -23,20 +24,11 @@ import type { ViewContext } from './viewContext';
 /** The part of the view that does not depend on the panel. */
 export type ClusterView = Omit<DashboardView, 'phase' | 'name' | 'connectionId' | 'isWritable'>;
 
-export interface KnownMember {
-  readonly member: MemberFacts;
-  /**
-   * When it last returned a status, in milliseconds since 1970; undefined if it never did. It may have been up for longer: the
-   * dashboard only checks members while it is visible.
-   */
-  readonly checkedAt?: number;
-}
-
 export interface ClusterViewOptions {
   /** Both are absent for a single check. */
   readonly leaderChanges?: number;
   readonly intervalSeconds?: number;
-  /** Shown while no member is reachable. */
+  /** What earlier checks have found. */
   readonly known?: readonly KnownMember[];
   readonly history?: HistoryView;
 }
@@ -45,12 +37,7 @@ export interface ClusterViewOptions {
 export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, context: ViewContext): ClusterView {
   const highestIndex = highestOf(facts.members, ({ raftIndex }) => raftIndex);
   const failed = levelOfStatus(failedMemberStatus(facts.members));
-  const quorum = quorumView(
-    facts,
-    context,
-    options.history,
-    options.known?.map(({ member }) => member),
-  );
+  const quorum = quorumView(facts, context, options.history, options.known);
   const problem = problemOf(facts, context);
   return {
     facts: headFacts(facts, options, context),
@@ -58,9 +45,10 @@ export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, co
     ...(quorum && { quorum }),
     tiles: facts.members.length === 0 ? [] : tilesView(facts, options.leaderChanges, context),
     members: [
-      ...facts.members.map(member =>
-        memberView(member, { highestIndex, failed, isOnly: facts.members.length === 1 }, context),
-      ),
+      ...[...judgeMembers(facts)].map(([member, state]) => {
+        const known = findKnown(options.known, member);
+        return memberView(member, { state, known, highestIndex, failed, isOnly: facts.members.length === 1 }, context);
+      }),
       ...unmatchedViews(facts, options, { failed, context }),
     ].slice(0, maxMembers),
     metricsNotes: metricsNotes(facts, context),

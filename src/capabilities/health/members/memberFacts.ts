@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { MemberFacts, Problem } from '../../../core/health/healthFacts';
+import type { MemberFacts } from '../../../core/health/healthFacts';
 import { nameText, shortened } from '../../../report/messageText';
 
 /** The maximum length that the protocol of the panel accepts. */
@@ -33,15 +33,6 @@ export function memberName({ id, name, peerUrls, endpoint }: MemberFacts): strin
 /** Returns true if the member answers but does not report its status to this user. */
 export function isRefused({ endpoint, status }: MemberFacts): boolean {
   return endpoint !== undefined && status.problem?.code.startsWith('auth.') === true;
-}
-
-/**
- * Returns why a member does not serve linearizable reads. Undefined if it serves them, and for a learner that rejects them by
- * design.
- */
-export function readProblemOf({ isLearner, linearizableRead }: MemberFacts): Problem | undefined {
-  const { problem } = linearizableRead;
-  return isLearner && problem?.code === 'call.unsupported' ? undefined : problem;
 }
 
 /**

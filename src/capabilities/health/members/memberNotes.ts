@@ -1,15 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health/healthFacts';
+import { readProblemOf } from '../../../core/health/members/judgeMembers';
 import { alarmOfError } from '../../../core/health/members/statusAlarms';
 import { problemText } from '../../../report/errors/problemText';
 import { levelRanks } from '../../../report/levels';
+import { adviseOnDefragmenting } from '../../../report/memberStateText';
 import type { NoteView } from '../../../report/membersView';
 import { shortened } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import type { Level } from '../../../report/verdict';
-import { memberIdText, memberName, readProblemOf } from './memberFacts';
+import { memberIdText, memberName } from './memberFacts';
 import type { ViewContext } from './viewContext';
 
 const maxNotes = 20;
@@ -30,6 +32,18 @@ export function memberNotes(member: MemberFacts, failed: Level, context: ViewCon
 
 function reachNotes(member: MemberFacts, failed: Level, context: ViewContext): readonly NoteView[] {
   const { endpoint, status } = member;
+  if (status.problem?.facts.isDefragmenting) {
+    return [
+      { level: failed, text: `${l10n.t('{0} is defragmenting', memberName(member))}. ${adviseOnDefragmenting()}` },
+    ];
+  }
+  if (status.problem?.code === 'connection.notEtcd' && status.problem.facts.answer === 'closed') {
+    const text = l10n.t(
+      '{0} does not answer: the connection was closed. A tunnel or a load balancer does that if the member behind it is down.',
+      memberName(member),
+    );
+    return [{ level: failed, text }];
+  }
   if (status.problem) {
     const { sentence } = problemText(status.problem, context);
     if (endpoint === undefined) {

@@ -1,13 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '../../../core/health/healthFacts';
+import { readProblemOf } from '../../../core/health/members/judgeMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
+import type { MemberState } from '../../../core/health/members/memberState';
 import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
+import { describeMemberState } from '../../../report/memberStateText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
 import { bytesText, millisecondsText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
-import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
+import { localTime } from '../../history/timeSpanTexts';
+import { isRefused, memberIdText, memberKey, memberName } from './memberFacts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';
 import { chooseLevel, rateConcerns, type ViewContext } from './viewContext';
@@ -15,8 +19,26 @@ import { chooseLevel, rateConcerns, type ViewContext } from './viewContext';
 const millisecondsPerDay = 24 * 60 * 60 * 1000;
 export const maxEndpoints = 8;
 
+export interface KnownMember {
+  readonly member: MemberFacts;
+  /**
+   * When it last returned a status, in milliseconds since 1970; undefined if it never did. It may have been up for longer: the
+   * dashboard only checks members while it is visible.
+   */
+  readonly checkedAt?: number;
+  /** The time of the first check after that, in which it returned none. */
+  readonly missedAt?: number;
+}
+
+export function findKnown(known: readonly KnownMember[] | undefined, member: MemberFacts): KnownMember | undefined {
+  return known?.find(each => memberKey(each.member) === memberKey(member));
+}
+
 /** Facts about the cluster that a member is compared with. */
 export interface MemberSurroundings {
+  readonly state: MemberState;
+  /** Absent if it has never answered this page. */
+  readonly known?: KnownMember | undefined;
   /** The highest raft index that any member reported. */
   readonly highestIndex: bigint;
   /** The level to show if this member has failed. */
@@ -37,7 +59,7 @@ export function memberView(member: MemberFacts, surroundings: MemberSurroundings
     endpoints: member.endpoints.slice(0, maxEndpoints).map(({ url }) => shortened(url)),
     role,
     roleText: roleText(role),
-    ...reachOf(member, context),
+    ...reachOf(member, surroundings, context),
     reachLevel: reachLevelOf(member, surroundings),
     facts: {
       ...noFacts,
@@ -78,10 +100,19 @@ export function roleText(role: MemberView['role']): string {
 }
 
 /** Returns whether the member is reachable, or why not. */
-export function reachOf(member: MemberFacts, context: ViewContext): Pick<MemberView, 'reach' | 'reachText'> {
+export function reachOf(
+  member: MemberFacts,
+  { state, known }: Pick<MemberSurroundings, 'state' | 'known'>,
+  context: ViewContext,
+): Pick<MemberView, 'reach' | 'reachText'> {
+  if (state.kind === 'diverged' || state.kind === 'cutOff' || state.kind === 'busy') {
+    return {
+      reach: member.endpoint === undefined ? 'unreachable' : 'partly',
+      reachText: capitalized(describeMemberState(state)),
+    };
+  }
   if (member.endpoint === undefined) {
-    const summary = member.status.problem && problemText(member.status.problem, context).summary;
-    return { reach: 'unreachable', reachText: summary === undefined ? l10n.t('Not reachable') : capitalized(summary) };
+    return { reach: 'unreachable', reachText: describeAbsence(member, known, context) };
   }
   if (member.status.problem) {
     return {
@@ -89,23 +120,43 @@ export function reachOf(member: MemberFacts, context: ViewContext): Pick<MemberV
       reachText: isRefused(member) ? l10n.t('Status not permitted') : l10n.t('Status not reported'),
     };
   }
-  if (readProblemOf(member)) {
+  if (state.kind === 'silent') {
     return { reach: 'partly', reachText: l10n.t('Does not serve reads') };
   }
   return { reach: 'reachable', reachText: l10n.t('Reachable') };
 }
 
-function reachLevelOf(member: MemberFacts, { failed, isOnly }: MemberSurroundings): Level {
-  const { problem } = member.status;
-  if (member.endpoint === undefined) {
-    // A member that was not contacted may be healthy.
-    return problem?.code === 'notAsked' ? 'information' : failed;
+/** The summary of an error is meant for a first connection. For a member that has answered before, the time says more. */
+function describeAbsence(
+  { status: { problem } }: MemberFacts,
+  known: KnownMember | undefined,
+  context: ViewContext,
+): string {
+  // A load balancer leads to a different member each time, and a member with an invalid certificate is running.
+  const saysMore =
+    problem?.code.startsWith('tls.') || problem?.facts.reason === 'behindBalancer' || known?.member.isEndpointShared;
+  if (problem && (saysMore || known?.checkedAt === undefined)) {
+    return capitalized(problemText(problem, context).summary);
   }
-  // A member that answers but serves no reads usually waits for those that are down.
-  if (readProblemOf(member)) {
-    return isOnly ? failed : 'warning';
+  return known?.missedAt === undefined
+    ? l10n.t('Not reachable')
+    : l10n.t('Not reachable since {0}', localTime(known.missedAt, context.now));
+}
+
+function reachLevelOf(member: MemberFacts, { state, failed, isOnly }: MemberSurroundings): Level {
+  switch (state.kind) {
+    case 'serving':
+    case 'learner':
+      return member.status.problem ? 'warning' : 'good';
+    case 'diverged':
+      return 'bad';
+    case 'notAsked':
+    case 'unstarted':
+      return 'information';
+    default:
+      // A member that answers but serves no reads usually waits for those that are down.
+      return member.endpoint === undefined || isOnly ? failed : 'warning';
   }
-  return problem ? 'warning' : 'good';
 }
 
 type Figures<Names extends FactName> = Readonly<Record<Names, FactView>>;

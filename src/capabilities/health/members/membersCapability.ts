@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
+import { hasUnhealthyMember } from '../../../core/health/members/judgeMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
 import { buildTable } from '../../../report/buildTable';
 import type { NoteView } from '../../../report/membersView';
@@ -34,7 +35,7 @@ export const membersCapability: Capability<'cluster', ShapeType<typeof threshold
     const view = clusterView(facts, {}, { connections, now: facts.takenAt, thresholds: thresholdsWith(thresholds) });
     return { name: configuration.name, facts, view };
   },
-  report: membersReport,
+  report: members => ({ ...membersReport(members), hasFailed: hasUnhealthyMember(members.facts) }),
   formats: [
     {
       ending: 'json',

@@ -1,19 +1,28 @@
 import * as l10n from '@vscode/l10n';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
+import {
+  findOutvoted,
+  findUnavailable,
+  hasUnhealthyMember,
+  judgeMembers,
+  readProblemOf,
+} from '../../../core/health/members/judgeMembers';
+import type { MemberState } from '../../../core/health/members/memberState';
 import { hasAlarm, hasProvenQuorum, hasSharedEndpoint, highestOf, isDown } from '../../../core/health/members/quorum';
 import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { proxyReadsText } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
+import { adviseOnDefragmenting, describeOutvoted, describeUnavailable } from '../../../report/memberStateText';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
 import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
-import { memberKey, memberName, readProblemOf } from './memberFacts';
-import { reachOf, roleOf, roleText } from './memberView';
+import { memberKey, memberName } from './memberFacts';
+import { findKnown, type KnownMember, reachOf, roleOf, roleText } from './memberView';
 import { chooseLevel, type ViewContext } from './viewContext';
 
 /**
@@ -32,18 +41,23 @@ export function quorumView(
   facts: ClusterFacts,
   context: ViewContext,
   history?: HistoryView,
-  known: readonly MemberFacts[] = [],
+  known: readonly KnownMember[] = [],
 ): QuorumView | undefined {
   const { members, quorum } = facts;
   if (!quorum) {
-    return isAnyoneReachable(facts) ? proxyView(facts) : unreachableView(facts, known);
+    return isAnyoneReachable(facts)
+      ? proxyView(facts)
+      : unreachableView(
+          facts,
+          known.map(({ member }) => member),
+        );
   }
-  const seats = members.toSorted((a, b) => seatRank(a) - seatRank(b));
+  const seats = [...judgeMembers(facts)].sort(([a], [b]) => seatRank(a) - seatRank(b));
   const drawn = (isLearner: boolean) =>
     seats
-      .filter(member => member.isLearner === isLearner)
+      .filter(([member]) => member.isLearner === isLearner)
       .slice(0, maxMembers)
-      .map(member => seatOf(member, context));
+      .map(([member, state]) => seatOf(member, state, findKnown(known, member), context));
   return {
     ...headline(facts, quorum, context, history),
     needed: quorum.quorum,
@@ -121,10 +135,10 @@ function headline(
   history: HistoryView | undefined,
 ): Headline {
   const own: Headline = {
-    level: quorumLevel(quorum, context),
-    sentence: `${quorumText(quorum)}.`,
+    level: quorumLevel(facts, quorum, context),
+    sentence: `${describeMembers(facts, quorum)}.`,
     detail: quorumDetail(quorum),
-    ...(facts.members.some(isDown) && { remedy: 'diagnose' }),
+    ...adviseOnUnavailable(facts),
   };
   const graver =
     own.level === 'bad'
@@ -137,11 +151,37 @@ function headline(
   return graver ? { ...graver, detail: `${graver.detail} ${own.sentence}` } : own;
 }
 
+/** Returns the state of the quorum, without a period. It names the members if counting those that are reachable would hide the problem. */
+export function describeMembers(facts: ClusterFacts, quorum: QuorumFacts): string {
+  const unavailable = findUnavailable(facts);
+  const isRunning = unavailable?.members.some(({ reason }) => reason === 'cutOff' || reason === 'defragmenting');
+  if (unavailable && quorum.isProven && (isRunning || quorumStatus(quorum) === 'ok')) {
+    return describeUnavailable(unavailable);
+  }
+  const learner = facts.members.find(({ isLearner, isStarted }) => isLearner && !isStarted);
+  return learner && quorumStatus(quorum) === 'ok'
+    ? l10n.t('{0} was added as a learner, and has never started: it blocks every join', memberName(learner))
+    : quorumText(quorum);
+}
+
+function adviseOnUnavailable(facts: ClusterFacts): Partial<Headline> {
+  const unavailable = findUnavailable(facts)?.members;
+  if (unavailable?.every(({ reason }) => reason === 'defragmenting')) {
+    return facts.quorum?.isProven ? { detail: adviseOnDefragmenting() } : {};
+  }
+  return unavailable || facts.members.some(isDown) ? { remedy: 'diagnose' } : {};
+}
+
 function alarmHeadline(facts: ClusterFacts): Headline | undefined {
   if (hasAlarm(facts, 'CORRUPT')) {
+    const outvoted = findOutvoted(facts).map(memberName);
     return {
       level: 'bad',
-      sentence: l10n.t('CORRUPT alarm: the members disagree about the data.'),
+      sentence:
+        outvoted.length > 0
+          ? `${l10n.t('CORRUPT alarm: {0}', describeOutvoted(outvoted))}.`
+          : l10n.t('CORRUPT alarm: the members disagree about the data.'),
+      ...(outvoted.length > 0 && { remedy: 'diagnose' }),
       detail: l10n.t(
         'The whole cluster refuses writes, and reads may be wrong. Run {0} for the repair steps.',
         nameCommand('health'),
@@ -161,11 +201,13 @@ function alarmHeadline(facts: ClusterFacts): Headline | undefined {
   return undefined;
 }
 
-function dataHeadline({ revisionGap }: ClusterFacts): Headline | undefined {
+function dataHeadline(facts: ClusterFacts): Headline | undefined {
+  const outvoted = findOutvoted(facts).map(memberName);
   return (
-    revisionGap && {
+    facts.revisionGap && {
       level: 'bad',
-      sentence: l10n.t('The members hold different data.'),
+      sentence: outvoted.length > 0 ? `${describeOutvoted(outvoted)}.` : l10n.t('The members hold different data.'),
+      ...(outvoted.length > 0 && { remedy: 'diagnose' }),
       detail: l10n.t(
         'They have applied the same writes, but are at different revisions. What a client reads depends on the member that answers. Run {0} for the repair steps.',
         nameCommand('health'),
@@ -190,8 +232,16 @@ function peerHeadline({ members }: ClusterFacts): Headline | undefined {
 }
 
 /** Returns the same verdict as the health report. */
-export function quorumLevel(quorum: QuorumFacts, { thresholds }: Pick<ViewContext, 'thresholds'>): QuorumView['level'] {
-  const status = gravestStatus([quorumStatus(quorum), memberCountStatus(quorum, thresholds.memberCount)]);
+export function quorumLevel(
+  facts: ClusterFacts,
+  quorum: QuorumFacts,
+  { thresholds }: Pick<ViewContext, 'thresholds'>,
+): QuorumView['level'] {
+  const status = gravestStatus([
+    quorumStatus(quorum),
+    memberCountStatus(quorum, thresholds.memberCount),
+    hasUnhealthyMember(facts) ? 'warning' : 'ok',
+  ]);
   return levelOfStatus(status === 'ok' && quorum.notAsked > 0 ? 'unknown' : status);
 }
 
@@ -303,7 +353,12 @@ function seatRank(member: MemberFacts): number {
   return member.endpoint !== undefined ? 1 : 2;
 }
 
-function seatOf(member: MemberFacts, context: ViewContext): QuorumView['voters'][number] {
+function seatOf(
+  member: MemberFacts,
+  state: MemberState,
+  known: KnownMember | undefined,
+  context: ViewContext,
+): QuorumView['voters'][number] {
   const role = roleOf(member);
   const isUp = isServing(member);
   return {
@@ -312,7 +367,8 @@ function seatOf(member: MemberFacts, context: ViewContext): QuorumView['voters']
     role,
     isUp,
     isReachable: member.endpoint !== undefined,
-    stateText: isUp ? roleText(role) : reachOf(member, context).reachText,
+    stateText:
+      isUp && state.kind !== 'diverged' ? roleText(role) : reachOf(member, { state, known }, context).reachText,
   };
 }
 

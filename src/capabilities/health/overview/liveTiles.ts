@@ -1,18 +1,19 @@
 /** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
 
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, FirstAnswers, MemberFacts } from '../../../core/health/healthFacts';
+import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
+import { findUnavailable, judgeMembers } from '../../../core/health/members/judgeMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
-import { hasAlarm, wasNotAsked } from '../../../core/health/members/quorum';
+import type { MemberState } from '../../../core/health/members/memberState';
+import { hasAlarm } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
 import { bytesText, millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
-import { quorumText } from '../../../report/quorumText';
 import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
-import { proxyView, quorumLevel } from '../members/quorumView';
+import { describeMembers, proxyView, quorumLevel } from '../members/quorumView';
 
 export interface JudgedTile extends ReportTile {
   /** The sentence for the headline, if it shows a problem. */
@@ -65,31 +66,40 @@ export function membersTile(
   const { members, quorum } = facts;
   const { voters, reachable, notAsked, isProven } = quorum;
   const isCorrupt = hasAlarm(facts, 'CORRUPT');
-  const isMissing = reachable + notAsked < voters;
-  const sentence = isCorrupt ? l10n.t('CORRUPT alarm: the members disagree about the data') : quorumText(quorum);
+  const isMissing = reachable + notAsked < voters || findUnavailable(facts) !== undefined;
+  const sentence = isCorrupt
+    ? l10n.t('CORRUPT alarm: the members disagree about the data')
+    : describeMembers(facts, quorum);
   const isFine = isProven && !isMissing && !isCorrupt;
   const reads = members.flatMap(({ linearizableRead }) => linearizableRead.value ?? []);
   const slowest = l10n.t('slowest read {0}', millisecondsText(Math.max(0, ...reads)));
-  const level = isCorrupt ? 'bad' : quorumLevel(quorum, { thresholds: thresholdsWith(thresholds) });
+  const level = isCorrupt ? 'bad' : quorumLevel(facts, quorum, { thresholds: thresholdsWith(thresholds) });
   const isTolerant = level === 'good' && quorum.tolerance > 0;
   return {
     ...tile,
     level,
     figure: l10n.t('{reachable} of {voters} reachable', numberTexts({ reachable, voters })),
     detail: isTolerant ? `${l10n.t('{0} can fail', numberText(quorum.tolerance))} · ${slowest}` : sentence,
-    dots: members
-      .filter(({ isLearner }) => !isLearner)
+    dots: [...judgeMembers(facts)]
+      .filter(([{ isLearner }]) => !isLearner)
       .slice(0, maxDots)
-      .map(member => rateMember(member, isProven)),
+      .map(([, state]) => rateMember(state)),
     ...(!isFine && { problem: sentence }),
   };
 }
 
-function rateMember(member: MemberFacts, isQuorumProven: boolean): Level | 'unknown' {
-  if (member.endpoint) {
-    return isQuorumProven ? 'good' : 'warning';
+function rateMember({ kind }: MemberState): Level | 'unknown' {
+  switch (kind) {
+    case 'serving':
+      return 'good';
+    case 'cutOff':
+    case 'busy':
+      return 'warning';
+    case 'notAsked':
+      return 'unknown';
+    default:
+      return 'bad';
   }
-  return wasNotAsked(member) ? 'unknown' : 'bad';
 }
 
 export function spaceTile(

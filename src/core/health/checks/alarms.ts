@@ -1,5 +1,7 @@
 /** Checks for the alarms that etcd itself raises. */
+
 import type { AlarmFacts, AlarmType, HealthFacts, MemberFacts } from '../healthFacts';
+import { findOutvoted, judgeMembers } from '../members/judgeMembers';
 import { enoughSpace, spaceOf } from '../members/memberSpace';
 import type { CheckResult, CheckStatus, Evaluation, MemberFinding } from './checkResult';
 import { findingOf, hex, type MemberAnswer, reported, type SpaceCauses, withLargest } from './checkTools';
@@ -40,6 +42,8 @@ function hasSpace(member: MemberFacts): boolean {
 interface AlarmCorruptMeasures extends AlarmMeasures {
   /** The revision at which all members hold identical data, although the alarm is active. */
   readonly equalAt?: string;
+  /** See {@link HashKvMeasures}. */
+  readonly outvoted?: readonly string[];
 }
 
 /** The alarm stays active until it is disarmed, so the members may hold identical data again. */
@@ -55,9 +59,13 @@ export const alarmCorrupt = defineCheck({
     const found = alarm(facts, 'CORRUPT', 'critical');
     const { status, measured } = hashKv.evaluate(facts, thresholds) ?? {};
     const isEqual = status === 'ok' && measured?.compared === facts.members.length;
-    return found.measured && found.measured.raised > 0 && isEqual
-      ? { ...found, measured: { ...found.measured, equalAt: measured.revision } }
-      : found;
+    if (!found.measured?.raised) {
+      return found;
+    }
+    return {
+      ...found,
+      measured: { ...found.measured, ...(isEqual ? { equalAt: measured.revision } : nameOutvoted(facts)) },
+    };
   },
 });
 
@@ -113,6 +121,13 @@ interface HashKvMeasures {
   readonly compared: number;
   /** Set if a member is below `revision` although it has applied the same writes. No hashes are compared then. */
   readonly hasGap?: true;
+  /** The names of the members that differ from a majority; absent if no majority agrees. */
+  readonly outvoted?: readonly string[];
+}
+
+function nameOutvoted(facts: HealthFacts): Pick<HashKvMeasures, 'outvoted'> {
+  const outvoted = findOutvoted(facts).map(({ name, id }) => name || hex(id));
+  return outvoted.length > 0 ? { outvoted } : {};
 }
 
 /**
@@ -127,21 +142,33 @@ export const hashKv = defineCheck({
   provesHealth: true,
   threatensService: true,
   isLasting: true,
-  evaluate: ({ consistency, revisionGap, members }): Evaluation<HashKvMeasures> => {
+  evaluate: (facts): Evaluation<HashKvMeasures> => {
+    const { consistency, revisionGap, members } = facts;
     if (members.length === 1) {
       return undefined;
     }
+    const states = judgeMembers(facts);
+    // What only the alarm says is the finding of `alarmCorrupt`.
+    const isDiverged = (member: MemberFacts) => {
+      const state = states.get(member);
+      return state?.kind === 'diverged' && state.by !== 'alarm';
+    };
     if (revisionGap) {
-      // Which side is right is not known: a member can also have applied writes twice.
       const findings = members.flatMap(member => {
         const revision = member.status.value?.header.revision;
         return revision === undefined
           ? []
-          : [findingOf(member, { status: 'critical', details: [revision.toString()] })];
+          : [findingOf(member, { status: isDiverged(member) ? 'critical' : 'ok', details: [revision.toString()] })];
       });
       return {
         status: 'critical',
-        measured: { revision: revisionGap.revision.toString(), hashes: 0, compared: findings.length, hasGap: true },
+        measured: {
+          revision: revisionGap.revision.toString(),
+          hashes: 0,
+          compared: findings.length,
+          hasGap: true,
+          ...nameOutvoted(facts),
+        },
         members: findings,
       };
     }
@@ -156,8 +183,7 @@ export const hashKv = defineCheck({
         return findingOf(member, { status: 'unknown', ...(why && { problem: why }) });
       }
       const comparable = hashes.filter(({ compactRevision }) => compactRevision === own.compactRevision);
-      const isEqual = comparable.every(({ hash }) => hash === own.hash);
-      const status = gradeHashes({ isCompared: comparable.length > 1, differs: !isEqual });
+      const status = gradeHashes({ isCompared: comparable.length > 1, differs: isDiverged(member) });
       return findingOf(member, { status, details: [own.hash.toString(), own.compactRevision.toString()] });
     });
     const compared = findings.filter(({ status }) => status !== 'unknown').length;
@@ -168,6 +194,7 @@ export const hashKv = defineCheck({
         revision: value.revision.toString(),
         hashes: new Set(hashes.map(({ hash, compactRevision }) => `${compactRevision} ${hash}`)).size,
         compared,
+        ...(differs && nameOutvoted(facts)),
       },
       members: findings,
       ...(compared === 0 && { problem: { code: 'notAsked', facts: { reason: 'nothingToCompare' } } }),

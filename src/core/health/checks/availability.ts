@@ -1,11 +1,16 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
+
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts, QuorumFacts } from '../healthFacts';
 import {
-  unusedEndpoints as endpointsWithoutMember,
-  findUnusedHosts,
-  hasSharedEndpoint,
-  wasNotAsked,
-} from '../members/quorum';
+  findCutOff,
+  findUnavailable,
+  isConnectedToPeers,
+  judgeMembers,
+  readProblemOf,
+  type Unavailability,
+} from '../members/judgeMembers';
+import type { MemberState } from '../members/memberState';
+import { unusedEndpoints as endpointsWithoutMember, findUnusedHosts, hasSharedEndpoint } from '../members/quorum';
 import { movedPeerUrl, unreachedPeers } from '../members/unreachedPeers';
 import type { CheckStatus, Evaluation, MemberFinding } from './checkResult';
 import {
@@ -30,6 +35,7 @@ interface EndpointHealthMeasures {
   readonly onlyMember?: string;
   /** Set behind a gRPC proxy, which does not show how many members there are. */
   readonly isThroughProxy?: true;
+  readonly unavailable?: Unavailability;
 }
 
 /**
@@ -51,13 +57,14 @@ export const endpointHealth = defineCheck({
     const failed = failedMemberStatus(members);
     const unused = endpointsWithoutMember(facts);
     const findings = [
-      ...members
-        .filter(({ isStarted }) => isStarted)
-        .map(member => findingOf(member, healthOf(member, members, failed))),
+      ...[...judgeMembers(facts)]
+        .filter(([{ isStarted }]) => isStarted)
+        .map(([member, state]) => findingOf(member, { ...rateMember(member, state, members), state: state.kind })),
       ...facts.unmatchedEndpoints
         .filter(endpoint => !unused.includes(endpoint))
         .map(endpoint => unmatched(endpoint, failed)),
     ];
+    const unavailable = findUnavailable(facts);
     const [only, ...others] = facts.lastMemberList ?? [];
     const statuses = findings.map(({ status }) => status);
     return {
@@ -67,6 +74,7 @@ export const endpointHealth = defineCheck({
         members: findings.length,
         ...(only && others.length === 0 && { onlyMember: only.name }),
         ...(!facts.quorum && hasSharedEndpoint(facts) && { isThroughProxy: true }),
+        ...(unavailable && { unavailable }),
       },
       members: findings,
     };
@@ -85,33 +93,30 @@ function unmatched({ url, answeredBy }: EndpointFacts, failed: CheckStatus): Mem
   };
 }
 
-function healthOf(member: MemberFacts, all: readonly MemberFacts[], failed: CheckStatus): MemberAnswer {
-  if (member.endpoint === undefined) {
-    return { status: absence(member, all, failed), ...(member.status.problem && { problem: member.status.problem }) };
+function rateMember(member: MemberFacts, { kind }: MemberState, all: readonly MemberFacts[]): MemberAnswer {
+  const problem = member.endpoint === undefined ? member.status.problem : readProblemOf(member);
+  // Different data and a missing vote have their own checks.
+  if (!problem) {
+    return { status: 'ok', value: (member.isLearner ? member.serializableRead : member.linearizableRead).value };
   }
-  const read = member.isLearner ? member.serializableRead : member.linearizableRead;
-  return read.problem ? { status: failed, problem: read.problem } : { status: 'ok', value: read.value };
+  if (kind === 'notAsked') {
+    return { status: 'unknown', problem };
+  }
+  return { status: kind === 'silent' ? rateSilence(member, all) : failedMemberStatus(all), problem };
 }
 
-/**
- * Returns the status of a member that did not answer. It may be down, or only unreachable from here: then its peers are
- * connected to it. Its health is unknown if no address was configured for it and its peers do not report connections, or if
- * it was not asked.
- */
-function absence(member: MemberFacts, all: readonly MemberFacts[], failed: CheckStatus): CheckStatus {
-  if (member.status.problem?.facts.reason === 'behindBalancer') {
-    return 'unknown';
+/** A member that is silent only at the addresses that it advertises can be in a network that this machine is not in. */
+function rateSilence(member: MemberFacts, all: readonly MemberFacts[]): CheckStatus {
+  const isConnected = isConnectedToPeers(member, all);
+  const hasFailed =
+    member.endpoints.some(({ isConfigured }) => isConfigured) || member.endpoint !== undefined || isConnected === false;
+  if (hasFailed) {
+    return failedMemberStatus(all);
   }
-  const isSilent = ({ answeredBy }: EndpointFacts) => answeredBy?.value === undefined;
-  if (member.endpoints.some(endpoint => endpoint.isConfigured && isSilent(endpoint))) {
-    return failed;
+  if (isConnected) {
+    return 'warning';
   }
-  const peers = all.flatMap(({ metrics }) => metrics.value?.activePeers ?? []);
-  if (peers.includes(member.id)) {
-    return wasNotAsked(member) ? 'unknown' : 'warning';
-  }
-  const peersTell = all.some(({ metrics }) => metrics.value?.activePeers !== undefined);
-  return peersTell || member.status.problem?.code === 'connection.refused' ? failed : 'unknown';
+  return member.status.problem?.code === 'connection.refused' ? failedMemberStatus(all) : 'unknown';
 }
 
 interface ProbeMeasures {
@@ -139,15 +144,20 @@ export const readyz = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: false,
-  evaluate: ({ members, alarmList }): Evaluation<ProbeMeasures> => {
+  evaluate: (facts): Evaluation<ProbeMeasures> => {
+    const { members, alarmList } = facts;
+    const cutOff = findCutOff(facts);
     const alarms = alarmList.value ?? members.flatMap(member => member.alarms);
     const isCorrupt = alarms.some(({ type }) => type === 'CORRUPT');
     return probe(
       'readyz',
-      members.filter(({ isLearner, readyz: answer }) => {
+      members.filter(member => {
+        const { isLearner, readyz: answer } = member;
         const failed = answer?.value?.parts.filter(({ isOk }) => !isOk) ?? [];
         const isExplained = ({ name }: { readonly name: string }) =>
-          (name === 'non_learner' && isLearner) || (name === 'data_corruption' && isCorrupt);
+          (name === 'non_learner' && isLearner) ||
+          (name === 'linearizable_read' && cutOff.includes(member)) ||
+          (name === 'data_corruption' && isCorrupt);
         return failed.length === 0 || !failed.every(isExplained);
       }),
     );
@@ -407,7 +417,7 @@ export const unstartedMembers = defineCheck({
     if (!facts.quorum) {
       return { status: 'unknown', ...whyNoList(facts) };
     }
-    const unstarted = facts.members.filter(({ isStarted }) => !isStarted);
+    const unstarted = [...judgeMembers(facts)].flatMap(([member, { kind }]) => (kind === 'unstarted' ? [member] : []));
     return {
       status: unstarted.length > 0 ? 'warning' : 'ok',
       measured: { unstarted: unstarted.length, learners: unstarted.filter(({ isLearner }) => isLearner).length },

@@ -1,6 +1,7 @@
 /** What the rule of a check returns. It is plain data, as described in `healthReport.ts`. */
 
 import type { Problem } from '../healthFacts';
+import type { MemberState } from '../members/memberState';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
 
@@ -50,6 +51,8 @@ export interface MemberFinding {
   /** The address at which the member answered. */
   readonly endpoint?: string;
   readonly status: CheckStatus;
+  /** Only in the check `endpointHealth`. Diagnose and Repair use the same states. */
+  readonly state?: MemberState['kind'];
   /** In the unit of the check's threshold. */
   readonly value?: number;
   /** The period that a value from /metrics covers: the time between two readings, or the lifetime of the process. */

@@ -1,5 +1,7 @@
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
-import { known, type MemberFacts } from '../healthFacts';
+
+import { type HealthFacts, known, type MemberFacts } from '../healthFacts';
+import { findCutOff } from '../members/judgeMembers';
 import { highestOf } from '../members/quorum';
 import type { Evaluation } from './checkResult';
 import {
@@ -30,7 +32,8 @@ export const leaderAgreement = defineCheck({
   provesHealth: true,
   threatensService: true,
   isLasting: false,
-  evaluate: ({ members }): Evaluation<LeaderAgreementMeasures> => {
+  evaluate: (facts): Evaluation<LeaderAgreementMeasures> => {
+    const members = omitCutOff(facts);
     const findings = members.map(member =>
       findingOfStatus(member, ({ leader }) =>
         leader === 0n ? { status: 'critical' } : { status: 'ok', details: [hex(leader)] },
@@ -49,6 +52,12 @@ export const leaderAgreement = defineCheck({
     };
   },
 });
+
+/** `endpointHealth` names those members. That they have no leader and hold elections is no further finding. */
+function omitCutOff(facts: HealthFacts): readonly MemberFacts[] {
+  const cutOff = findCutOff(facts);
+  return facts.members.filter(member => !cutOff.includes(member));
+}
 
 function leadsQuorum({ id, status, linearizableRead }: MemberFacts): boolean {
   return status.value?.leader === id && linearizableRead.value !== undefined;
@@ -84,8 +93,8 @@ export const raftTerm = defineCheck({
   provesHealth: false,
   threatensService: false,
   isLasting: true,
-  evaluate: ({ members }): Evaluation<RaftTermMeasures> => {
-    const findings = members.map(member =>
+  evaluate: (facts): Evaluation<RaftTermMeasures> => {
+    const findings = omitCutOff(facts).map(member =>
       findingOfStatus(member, ({ raftTerm }) => ({ status: 'ok', details: [raftTerm.toString()] })),
     );
     const terms = [...new Set(findings.flatMap(({ details }) => details ?? []))].sort();

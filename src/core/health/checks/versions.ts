@@ -6,6 +6,8 @@ import {
   advisoriesCheckedOn,
   compareReleases,
   isAffected,
+  isPrerelease,
+  isUnknownRelease,
   oldestMaintained,
   oldestTolerated,
   parseRelease,
@@ -41,7 +43,12 @@ export const versionsEqual = defineCheck({
   },
 });
 
-interface VersionSupportedMeasures {
+interface UnlistedVersions {
+  /** Pre-releases, and minor releases that are newer than the list of advisories; absent if there are none. */
+  readonly unlisted?: readonly string[];
+}
+
+interface VersionSupportedMeasures extends UnlistedVersions {
   readonly versions: readonly string[];
 }
 
@@ -55,19 +62,28 @@ export const versionSupported = defineCheck({
   threatensService: false,
   isLasting: true,
   evaluate: ({ members }): Evaluation<VersionSupportedMeasures> => {
-    const findings = findingsOf(members, release => ({ status: supportOf(release) }));
+    const findings = findingsOf(members, (release, version) => ({ status: supportOf(release, version) }));
     return versionCheck(findings, { versions: versionsOf(findings) });
   },
 });
 
-function supportOf(release: Release): CheckStatus {
-  if (compareReleases(release, oldestMaintained) >= 0) {
-    return 'ok';
+function supportOf(release: Release, version: string): CheckStatus {
+  if (compareReleases(release, oldestTolerated) < 0) {
+    return 'critical';
   }
-  return compareReleases(release, oldestTolerated) >= 0 ? 'warning' : 'critical';
+  if (compareReleases(release, oldestMaintained) < 0 || isPrerelease(version)) {
+    return 'warning';
+  }
+  return isUnknownRelease(release) ? 'unknown' : 'ok';
 }
 
-interface VersionKnownBadMeasures {
+/** A pre-release can lack fixes that older minor releases already have. */
+function isUnlisted(version: string): boolean {
+  const release = parseRelease(version);
+  return release !== undefined && (isPrerelease(version) || isUnknownRelease(release));
+}
+
+interface VersionKnownBadMeasures extends UnlistedVersions {
   readonly advisories: readonly string[];
   /** Those advisories that matter only during a rare manual operation. */
   readonly notes: readonly string[];
@@ -89,7 +105,7 @@ export const versionKnownBad = defineCheck({
   isLasting: true,
   evaluate: (facts): Evaluation<VersionKnownBadMeasures> => {
     const found = new Set<Advisory>();
-    const findings = findingsOf(facts.members, (release, member) => {
+    const findings = findingsOf(facts.members, (release, version, member) => {
       const known = advisories.filter(
         advisory =>
           isAffected(release, advisory) &&
@@ -101,8 +117,9 @@ export const versionKnownBad = defineCheck({
       for (const advisory of known) {
         found.add(advisory);
       }
+      const statuses = known.map(({ severity }) => (severity === 'note' ? 'ok' : severity));
       return {
-        status: worstStatus(known.map(({ severity }) => (severity === 'note' ? 'ok' : severity)).concat('ok')),
+        status: worstStatus([...statuses, isUnlisted(version) ? 'unknown' : 'ok']),
         details: known.map(({ id }) => id),
       };
     });
@@ -131,7 +148,7 @@ type VersionAnswer = Pick<MemberFinding, 'status' | 'details'>;
 /** Returns a finding for each started member. Its first detail is the version, if the member reported one. */
 function findingsOf(
   members: readonly MemberFacts[],
-  judge: (release: Release, member: MemberFacts) => VersionAnswer,
+  judge: (release: Release, version: string, member: MemberFacts) => VersionAnswer,
 ): readonly MemberFinding[] {
   return members
     .filter(({ isStarted }) => isStarted)
@@ -142,7 +159,7 @@ function findingsOf(
         if (!release) {
           return { status: 'unknown', details: [version] };
         }
-        const { status, details = [] } = judge(release, member);
+        const { status, details = [] } = judge(release, version, member);
         return { status, details: [version, ...details] };
       }),
     );
@@ -155,10 +172,19 @@ function versionsOf(findings: readonly MemberFinding[]): readonly string[] {
 }
 
 /** @param measured Omitted if no member has reported its version. */
-function versionCheck<Measures>(findings: readonly MemberFinding[], measured: Measures): CheckResult<Measures> {
+function versionCheck<Measures>(
+  findings: readonly MemberFinding[],
+  measured: Measures,
+): CheckResult<Measures & UnlistedVersions> {
+  const versions = versionsOf(findings);
+  const unlisted = versions.filter(isUnlisted);
+  const status = worstStatus(findings.map(finding => finding.status));
   return {
-    status: worstStatus(findings.map(({ status }) => status)),
+    // In the middle of an upgrade, the known members do not vouch for the others.
+    status: status === 'ok' && unlisted.length > 0 ? 'unknown' : status,
     members: findings,
-    ...(versionsOf(findings).length > 0 ? { measured } : firstProblem(findings)),
+    ...(versions.length > 0
+      ? { measured: { ...measured, ...(unlisted.length > 0 && { unlisted }) } }
+      : firstProblem(findings)),
   };
 }

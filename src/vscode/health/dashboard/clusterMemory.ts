@@ -36,7 +36,8 @@ export class KnownMembers {
       this.byKey = new Map(
         members.map(member => {
           const key = memberKey(member);
-          return [key, member.status.value ? { member, checkedAt: takenAt } : (this.byKey.get(key) ?? { member })];
+          const missed = { member, missedAt: takenAt, ...this.byKey.get(key) };
+          return [key, member.status.value ? { member, checkedAt: takenAt } : missed];
         }),
       );
     }

@@ -2,7 +2,8 @@ import { inOrderOfNames, memberKey } from '../../../capabilities/health';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { leaderOf } from '../../../core/health/members/quorum';
+import { behindBalancer } from '../../../core/health/members/behindBalancer';
+import { leaderOf, quorumOf, wasNotAsked } from '../../../core/health/members/quorum';
 import type { SampleHistory } from '../../../protocol/sampleHistory';
 import type { SampleView } from '../../../report/membersView';
 import { Poller } from '../../shared/connections/poller';
@@ -121,14 +122,24 @@ export class ClusterWatch implements Disposable {
     const facts = this.current.phase === 'live' ? this.current.facts : nothingYet();
     const key = memberKey(member);
     const isListed = facts.members.some(each => memberKey(each) === key);
-    const members = isListed
-      ? facts.members.map(each => (memberKey(each) === key ? member : each))
-      : [...facts.members, member];
+    // Only the complete check knows whether a host that does not answer is that of this member.
+    if (isListed && wasNotAsked(member)) {
+      return;
+    }
+    const members = behindBalancer(
+      isListed ? facts.members.map(each => (memberKey(each) === key ? member : each)) : [...facts.members, member],
+    );
     const { leader: _, ...rest } = facts;
     const leader = leaderOf(members);
     this.setState({
       phase: 'live',
-      facts: { ...rest, members: inOrderOfNames(members), ...(leader !== undefined && { leader }) },
+      facts: {
+        ...rest,
+        members: inOrderOfNames(members),
+        // The headline must not count a member that its row shows as down.
+        ...(rest.quorum && { quorum: quorumOf(members) }),
+        ...(leader !== undefined && { leader }),
+      },
     });
   }
 

@@ -107,7 +107,7 @@ describe('checks of the health report', () => {
       const statuses = ['3.3.27', '3.4.44', '3.5.0', '3.6.0', '3.7.0-rc.0', '4.0.0', 'trunk'].map(version =>
         statusOf(versions(version), 'versionSupported'),
       );
-      assert.deepEqual(statuses, ['critical', 'warning', 'ok', 'ok', 'ok', 'ok', 'unknown']);
+      assert.deepEqual(statuses, ['critical', 'warning', 'ok', 'ok', 'warning', 'unknown', 'unknown']);
     });
 
     it('are without known faults that concern this cluster', () => {

@@ -95,7 +95,11 @@ describe('evaluateHealth', () => {
     it('is a linearizable read, whatever alarms are active', () => {
       const failing = three(memberFacts(2n, { linearizableRead: { problem: timeout } }));
       assert.equal(statusOf(failing, 'endpointHealth'), 'warning');
-      assert.deepEqual(checkOf(failing, 'endpointHealth')?.measured, { healthy: 2, members: 3 });
+      assert.deepEqual(checkOf(failing, 'endpointHealth')?.measured, {
+        healthy: 2,
+        members: 3,
+        unavailable: { members: [{ name: 'member2', reason: 'cutOff' }], tolerance: 0 },
+      });
       for (const type of ['NOSPACE', 'CORRUPT'] as const) {
         const alarms = [{ memberId: 2n, type }];
         const listed = healthFacts({ alarmList: { value: alarms } });
@@ -259,7 +263,8 @@ describe('evaluateHealth', () => {
     assert.deepEqual(checkOf(split, 'leaderAgreement')?.measured, { leaders, withoutLeader: 0, isSplit: true });
     const status = statusFacts(2n, { leader: 2n });
     const former = three(memberFacts(2n, { status, linearizableRead: { problem: timeout } }));
-    assert.deepEqual(checkOf(former, 'leaderAgreement')?.measured, { leaders, withoutLeader: 0 });
+    // A former leader that is cut off is the finding of a different check.
+    assert.deepEqual([statusOf(former, 'leaderAgreement'), statusOf(former, 'endpointHealth')], ['ok', 'warning']);
     const headless = three(memberFacts(2n, { status: statusFacts(2n, { leader: 0n }) }));
     assert.deepEqual(checkOf(headless, 'leaderAgreement')?.measured, { leaders: ['1'], withoutLeader: 1 });
     assert.equal(statusOf(headless, 'leaderAgreement'), 'critical');

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
 import { proxyReadsText } from '../../../../report/intermediaryText';
+import { adviseOnDefragmenting, describeUnavailable } from '../../../../report/memberStateText';
 import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';
 import {
   forceNewClusterAdvice,
@@ -26,14 +27,14 @@ export function availabilityTexts() {
           : details.join(', '),
       why: l10n.t('A member is healthy if it answers a linearizable read, which requires a quorum.'),
       advice: (check, cluster) => {
-        const advice = { text: adviseOnUnhealthyMembers(check, cluster), commands: inspectMembers(cluster) };
-        // An endpoint of the connection that leads to no member is no member to replace.
-        if (hasOnlyUnmatchedEndpoints(failing(check))) {
-          return { ...advice, remedies: ['diagnose'] };
+        const unavailable = check.measured?.unavailable?.members;
+        if (unavailable?.every(({ reason }) => reason === 'defragmenting')) {
+          return { text: adviseOnDefragmenting(), remedies: [] };
         }
-        return advice;
+        const commands = unavailable && cluster.hasQuorum ? [cluster.onNodes('diagnose')] : inspectMembers(cluster);
+        return { text: adviseOnUnhealthyMembers(check, cluster), commands };
       },
-      usualRemedies: ['diagnose', 'replaceMember'],
+      usualRemedies: ['diagnose'],
       alerts: {
         warning: { threat: l10n.t('member unhealthy') },
         critical: { threat: l10n.t('member unhealthy'), outage: l10n.t('not reachable') },
@@ -202,28 +203,24 @@ export function availabilityTexts() {
     },
     unstartedMembers: {
       name: l10n.t('Unstarted members'),
-      found: ({ unstarted, learners }) => {
+      found: ({ unstarted, learners }, { members: [first] = [] }) => {
         if (unstarted === 0) {
           return l10n.t('No member is waiting for its first start');
         }
         if (unstarted > 1) {
           return l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) });
         }
+        // It has no name before its first start.
+        const name = nameText(first?.details?.[0] ?? first?.memberId ?? '?');
         return learners === 1
-          ? l10n.t('A learner was added but has never started')
-          : l10n.t('1 member was added but has never started');
+          ? l10n.t('{0} was added as a learner, and has never started: it blocks every join', name)
+          : l10n.t('{0} was added as a voting member and has never started', name);
       },
       why: l10n.t(
         'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
       ),
       advice: (check, { etcdctl, hasQuorum }) => ({
-        text: [
-          l10n.t('Start it with `--initial-cluster-state=existing` and the peer URL it was added with.'),
-          l10n.t(
-            'If it is already running, it could not join. If its log says "cluster ID mismatch", stop it and move its data directory away first: with data, etcd ignores that flag. Otherwise, check the firewall of its peer port.',
-          ),
-          hasQuorum ? l10n.t('If it is not needed, remove it:') : l10n.t('Without a quorum, it cannot be removed.'),
-        ].join(' '),
+        text: adviseOnUnstarted(check.measured, hasQuorum),
         commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
       }),
       usualRemedies: ['removeMember'],
@@ -298,8 +295,21 @@ function adviseOnUnhealthyMembers(check: CheckOf<'endpointHealth'>, cluster: Clu
   return cluster.hasInvalidCertificate
     ? certificateAdvice()
     : l10n.t(
-        'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
+        'Run Diagnose: it finds the cause on the nodes, and offers the repair. Until all members are back, do not restart, upgrade or defragment the others.',
       );
+}
+
+function adviseOnUnstarted(measured: CheckMeasures['unstartedMembers'] | undefined, hasQuorum: boolean): string {
+  const ifRunning = l10n.t(
+    'If it is already running, it could not join. If its log says "cluster ID mismatch", stop it and move its data directory away first: with data, etcd ignores that flag. Otherwise, check the firewall of its peer port.',
+  );
+  const start = `${l10n.t('Start it with `--initial-cluster-state=existing` and the peer URL it was added with.')} ${ifRunning}`;
+  if (!hasQuorum) {
+    return `${start} ${l10n.t('Without a quorum, it cannot be removed.')}`;
+  }
+  return measured?.learners === measured?.unstarted
+    ? `${l10n.t('Unless its machine is joining right now, remove it with the command below. If it is meant to join:')} ${start}`
+    : `${start} ${l10n.t('If it is not needed, remove it:')}`;
 }
 
 function adviseOnLostQuorum(measured: CheckMeasures['quorum'] | undefined, cluster: Cluster): string {
@@ -397,7 +407,7 @@ function unknownHealth(unknown: readonly MemberFinding[], members: number): stri
 }
 
 function describeMemberHealth(
-  { healthy, members, isThroughProxy, onlyMember }: CheckMeasures['endpointHealth'],
+  { healthy, members, isThroughProxy, onlyMember, unavailable }: CheckMeasures['endpointHealth'],
   check: CheckOf<'endpointHealth'>,
 ): string {
   if (isThroughProxy) {
@@ -418,6 +428,9 @@ function describeMemberHealth(
   }
   if (unhealthy === 0 && unknown.length > 0) {
     return unknownHealth(unknown, members);
+  }
+  if (unavailable) {
+    return describeUnavailable(unavailable);
   }
   return members === 1 ? describeOnlyMember(unhealthy, check) : describeUnhealthyCount(unhealthy, members);
 }

@@ -12,7 +12,6 @@ export type AdviceAction =
   | 'planRestore'
   | 'promoteMember'
   | 'removeMember'
-  | 'replaceMember'
   | 'saveSnapshot';
 
 /** What to do about a failed check. */
@@ -37,8 +36,10 @@ export interface Cluster {
   readonly hasQuorum: boolean;
   /** True if a member presents a certificate that is expired, not valid yet, or for a different host. */
   readonly hasInvalidCertificate: boolean;
-  /** True if the data of the members differs, and no majority of them agrees. */
-  readonly hasNoMajority: boolean;
+  /** The members whose data differs from that of a majority, each as `--replace` takes it. */
+  readonly outvoted: readonly string[];
+  /** Returns a command of etcdscope that reaches each node through ssh. */
+  readonly onNodes: (command: 'diagnose' | 'repair', args?: readonly string[]) => string;
   /** True if the cluster stores Kubernetes objects; undefined if unknown. */
   readonly hasKubernetes: boolean | undefined;
   readonly isKine: boolean;

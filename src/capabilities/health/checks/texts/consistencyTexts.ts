@@ -1,23 +1,20 @@
 import * as l10n from '@vscode/l10n';
+import { isPrerelease } from '../../../../core/health/checks/advisories';
+import { describeOutvoted } from '../../../../report/memberStateText';
 import { nameText, numberText } from '../../../../report/messageText';
-import type { CheckTexts, Cluster } from './checkText';
+import type { Advice, CheckTexts, Cluster } from './checkText';
 
 /** Returns the texts about differences between the members, and about their versions. */
 export function consistencyTexts() {
-  const repair = ({ hasNoMajority }: Cluster) =>
-    hasNoMajority
-      ? l10n.t(
-          'No majority of the members agrees, so removing one does not help. Save a snapshot of every member, stop client writes, and check again. If the result is the same, restore all members from one snapshot, usually that with the highest revision: open the file, and follow its restore plan.',
-        )
-      : l10n.t(
-          'Save a snapshot of every member and stop client writes. Remove the member that disagrees with the majority and add it again with an empty data directory. Restarting or defragmenting does not fix this.',
-        );
   return {
     alarmCorrupt: {
       name: l10n.t('CORRUPT alarm'),
-      found: ({ raised, equalAt }) => {
+      found: ({ raised, equalAt, outvoted }) => {
         if (raised === 0) {
           return l10n.t('No CORRUPT alarm is active');
+        }
+        if (outvoted) {
+          return l10n.t('CORRUPT alarm: {0}', describeOutvoted(outvoted));
         }
         return equalAt === undefined
           ? l10n.t('CORRUPT alarm: the members disagree about the data')
@@ -29,16 +26,24 @@ export function consistencyTexts() {
       why: l10n.t(
         'etcd found that its members store different data. The whole cluster refuses writes until the alarm is disarmed, and what a client reads depends on the member that answers.',
       ),
-      advice: ({ measured }, cluster) => ({
-        text:
-          measured?.equalAt === undefined
-            ? `${repair(cluster)} ${l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.')}`
-            : l10n.t(
-                'If the corrupted member has been replaced, run `etcdctl alarm disarm`. Otherwise, first save a snapshot of every member, and search their logs for the reason of the alarm: the difference may be in revisions that have been compacted since.',
-              ),
+      advice: ({ measured }, cluster) => {
         // Without `alarm disarm`: if a user pastes all commands at once, clients could write before anything is repaired.
-        commands: [...snapshotOfEach(cluster), cluster.etcdctl(['alarm', 'list'])],
-      }),
+        const list = cluster.etcdctl(['alarm', 'list']);
+        if (measured?.equalAt !== undefined) {
+          return {
+            text: l10n.t(
+              'If the corrupted member has been replaced, run `etcdctl alarm disarm`. Otherwise, first save a snapshot of every member, and search their logs for the reason of the alarm: the difference may be in revisions that have been compacted since.',
+            ),
+            commands: [...snapshotOfEach(cluster), list],
+          };
+        }
+        const { text, commands = [], remedies } = adviseOnDifferentData(cluster);
+        return {
+          text: `${text} ${l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.')}`,
+          commands: [...commands, list],
+          remedies,
+        };
+      },
       usualRemedies: [],
       alerts: { critical: { outage: l10n.t('CORRUPT alarm') } },
     },
@@ -62,7 +67,10 @@ export function consistencyTexts() {
     },
     hashKv: {
       name: l10n.t('Data consistency'),
-      found: ({ revision, hashes, compared, hasGap }) => {
+      found: ({ revision, hashes, compared, hasGap, outvoted }) => {
+        if (outvoted) {
+          return describeOutvoted(outvoted);
+        }
         if (hasGap) {
           return l10n.t(
             'The members hold different data: they have applied the same writes, but are at different revisions',
@@ -93,11 +101,7 @@ export function consistencyTexts() {
       why: l10n.t(
         'What a client reads depends on the member that answers. Members whose data differs do not recover automatically, and every write can make it worse.',
       ),
-      advice: (_check, cluster) => ({
-        text: repair(cluster),
-        commands: snapshotOfEach(cluster),
-        ...(cluster.hasNoMajority && { remedies: ['saveSnapshot', 'planRestore'] }),
-      }),
+      advice: (_check, cluster) => adviseOnDifferentData(cluster),
       usualRemedies: [],
       alerts: {},
     },
@@ -106,7 +110,7 @@ export function consistencyTexts() {
       found: ({ versions }) =>
         versions.length === 1
           ? l10n.t('All reachable members run etcd {version}', { version: nameText(versions[0] ?? '') })
-          : l10n.t('The members run different versions: {versions}', { versions: versions.map(nameText).join(', ') }),
+          : l10n.t('The members run different versions: {versions}', { versions: listVersions(versions) }),
       why: l10n.t(
         'Different versions are supported only during an upgrade. Until it is complete, the cluster is limited to the features of the oldest version.',
       ),
@@ -116,22 +120,35 @@ export function consistencyTexts() {
     },
     versionSupported: {
       name: l10n.t('Supported version'),
-      found: ({ versions }, { status }) =>
-        status === 'ok'
-          ? l10n.t('etcd {versions} is maintained', { versions: versions.map(nameText).join(', ') })
-          : l10n.t('etcd {versions} is no longer maintained', { versions: versions.map(nameText).join(', ') }),
+      found: ({ versions, unlisted = [] }, { status }) => {
+        if (status === 'warning' && unlisted.some(isPrerelease)) {
+          return l10n.t('etcd {0} is a pre-release', listVersions(unlisted.filter(isPrerelease)));
+        }
+        if (status === 'unknown' && unlisted.length > 0) {
+          return describeUnlisted(unlisted);
+        }
+        const listed = listVersions(versions.filter(version => !unlisted.includes(version)));
+        return status === 'ok'
+          ? l10n.t('etcd {versions} is maintained', { versions: listed })
+          : l10n.t('etcd {versions} is no longer maintained', { versions: listed });
+      },
       why: l10n.t('Only the newest minor releases of etcd get fixes. Older ones keep their bugs and vulnerabilities.'),
-      advice: () => ({
-        text: l10n.t(
-          'Upgrade one minor release at a time, and take a snapshot before each upgrade. If etcd is part of a Kubernetes distribution, upgrade the distribution.',
-        ),
+      advice: ({ measured }) => ({
+        text: measured?.unlisted?.some(isPrerelease)
+          ? l10n.t('A pre-release gets no fixes, and can lack those that older releases have. Use it only for tests.')
+          : l10n.t(
+              'Upgrade one minor release at a time, and take a snapshot before each upgrade. If etcd is part of a Kubernetes distribution, upgrade the distribution.',
+            ),
       }),
       usualRemedies: [],
       alerts: {},
     },
     versionKnownBad: {
       name: l10n.t('Known issues'),
-      found: ({ advisories, notes, checkedOn, age }) => {
+      found: ({ advisories, notes, checkedOn, age, unlisted }, { status }) => {
+        if (status === 'unknown' && unlisted) {
+          return describeUnlisted(unlisted);
+        }
         const count = advisories.length;
         if (count === 0) {
           return `${l10n.t('No known issues in these versions')} (${listAge(checkedOn, age)})`;
@@ -164,6 +181,34 @@ export function consistencyTexts() {
       alerts: {},
     },
   } satisfies Partial<CheckTexts>;
+}
+
+function listVersions(versions: readonly string[]): string {
+  return versions.map(nameText).join(', ');
+}
+
+function describeUnlisted(versions: readonly string[]): string {
+  return l10n.t('etcdscope does not know etcd {0} yet', listVersions(versions));
+}
+
+function adviseOnDifferentData(cluster: Cluster): Advice {
+  const snapshots = snapshotOfEach(cluster);
+  if (cluster.outvoted.length > 0) {
+    return {
+      text: l10n.t(
+        'Save a snapshot of each member. Then replace the member with Repair, which Diagnose offers: it gets a new copy of the data from the others. Restarting or defragmenting does not fix this.',
+      ),
+      commands: [...snapshots, cluster.onNodes('repair', ['--replace', cluster.outvoted.join()])],
+      remedies: ['diagnose'],
+    };
+  }
+  return {
+    text: l10n.t(
+      'No majority of the members is known to agree, so do not replace one yet. Save a snapshot of each member, stop client writes, start the members that are down, and check again. If the result is the same, restore all members from one snapshot, usually that with the highest revision: open the file, and follow its restore plan.',
+    ),
+    commands: snapshots,
+    remedies: ['saveSnapshot', 'planRestore'],
+  };
 }
 
 /**
