@@ -199,7 +199,7 @@ describe('members that all advertise 127.0.0.1 @slow', function () {
     } finally {
       close();
     }
-    const output = await etcdscope(['members', ...through('cp1-again', 'cp2', 'cp3')]);
+    const output = await etcdscope(['members', ...through('cp1-again', 'cp2', 'cp3')], 1);
     assert.match(output, /2 of 3 voting members reachable; if one more fails/);
     assert.match(output, /cp1 .*Tunnel is down/);
   });
@@ -234,9 +234,9 @@ describe('several hosts of members that advertise their nodes @slow', function (
         .shell('cp2', 'etcdctl put after down --command-timeout=2s')
         .then(Boolean, () => false),
     );
-    const output = await etcdscope(['members', ...named, ...throughAll]);
+    const output = await etcdscope(['members', ...named, ...throughAll], 1);
     assert.match(output, /2 of 3 voting members reachable; if one more fails/);
     assert.doesNotMatch(output, /^ +127\.0\.0\.1/m);
-    assert.match(await etcdscope(['members', ...named, ...through('cp2', 'cp3', 'nowhere')]), /via nowhere/);
+    assert.match(await etcdscope(['members', ...named, ...through('cp2', 'cp3', 'nowhere')], 1), /via nowhere/);
   });
 });
