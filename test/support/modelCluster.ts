@@ -137,7 +137,10 @@ export class ModelCluster {
       .filter(member => this.serves(member))
       .map(member => {
         const hash = { hash: Number(member.data === 'good'), compactRevision: 0n };
-        return [member, { hash, isBehind: undefined, isAccused: false }] as const;
+        return [
+          member,
+          { hash, isBehind: undefined, isAccused: false, isLearner: member.listing === 'learner' },
+        ] as const;
       });
     const diverged = findDivergedMembers(new Map(compared), known.filter(({ listing }) => listing === 'voter').length);
     const members = known.map(member => this.observeMember(member, hasList, diverged.has(member)));

@@ -52,7 +52,9 @@ function describeDifferentData({ cluster, node, members, names }: Words): CauseT
   const danger = l10n.t(
     'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
   );
-  if (members.length > 0 && members.length * 2 < voters.length) {
+  // Without answers, the members whose logs report no difference count as agreeing.
+  const agreeing = voters.filter(voter => !members.includes(voter) && (!cluster.main || voter.answer));
+  if (members.length > 0 && agreeing.length * 2 > voters.length) {
     const isAlarmed = cluster.main?.alarms.includes('CORRUPT');
     return {
       title: l10n.t('{0} has different data than the other members', names),

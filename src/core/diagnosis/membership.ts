@@ -58,7 +58,12 @@ export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Diverge
     const { answer, listed } = member;
     if (listed && list.members.includes(listed) && !separate.includes(member)) {
       const isAccused = list.corruptedIds.includes(listed.id);
-      compared.set(member, { hash: answer?.hash, isBehind: answer?.isBehind, isAccused });
+      compared.set(member, {
+        hash: answer?.hash,
+        isBehind: answer?.isBehind,
+        isAccused,
+        isLearner: listed.isLearner === true,
+      });
     }
   }
   const voters = list.members.filter(({ isLearner }) => !isLearner).length;

@@ -103,7 +103,7 @@ describe('members that all advertise 127.0.0.1 @slow', function () {
   });
 
   it('are freed by the steps of a diagnosis, each of which runs only on its node', async () => {
-    const output = await etcdscope(['diagnose', ...throughAll], 1);
+    const output = await etcdscope(['diagnose', '--all', ...throughAll], 1);
     const scripts = [...output.matchAll(/# On (\w+), as root:\n( *\(\n.*?\n *\))\n/gs)];
     assert.deepEqual(scripts.map(([, node]) => node).sort(), controllers, output);
     const asUser = (script = '') => `unset \${!ETCDCTL_@}\n${script}`;

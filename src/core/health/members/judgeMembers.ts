@@ -51,6 +51,7 @@ function findDiverged(facts: Facts) {
   const compare = (member: MemberFacts): ComparedData => ({
     hash: member.hash?.value,
     isBehind: isBehind(member),
+    isLearner: member.isLearner,
     // An alarm for member 0 concerns the whole cluster.
     isAccused: member.id !== 0n && alarms.some(({ type, memberId }) => type === 'CORRUPT' && memberId === member.id),
   });

@@ -95,6 +95,8 @@ export interface ComparedData {
   readonly isBehind: boolean | undefined;
   /** True if an alarm CORRUPT has its ID. */
   readonly isAccused: boolean;
+  /** A learner has only a copy from the leader, so it adds nothing to a majority. */
+  readonly isLearner: boolean;
 }
 
 /**
@@ -107,8 +109,9 @@ export function findDivergedMembers<Member>(
 ): ReadonlyMap<Member, Divergence> {
   const all = [...compared].map(([member, data]) => ({ member, ...data }));
   const diverged = new Map<Member, Divergence>();
+  const isMajority = (group: typeof all) => group.filter(({ isLearner }) => !isLearner).length * 2 > voters;
   const addMinority = (groups: readonly (typeof all)[], by: Divergence) => {
-    const minority = groups.length > 1 ? groups.filter(group => group.length * 2 <= voters) : [];
+    const minority = groups.length > 1 ? groups.filter(group => !isMajority(group)) : [];
     for (const { member } of minority.flat()) {
       diverged.set(member, by);
     }
