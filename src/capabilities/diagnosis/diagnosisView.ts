@@ -28,6 +28,7 @@ import { sentencesOf } from '../../report/sentences';
 import { goodIfSeen, type Level, type Verdict } from '../../report/verdict';
 import { textOfReport } from '../../report/writers/reportText';
 import { type CauseText, type Words, wordsOf } from './causeText';
+import { areOutvoted } from './competingData';
 import { directoriesOf, directorySection } from './directorySection';
 import { hostCauseTexts } from './hostCauseTexts';
 import { lanesOf } from './lanesView';
@@ -64,9 +65,24 @@ export type DiagnosisButton =
   | ButtonAbout<'planRepair', RepairOffer['request']>
   | ButtonAbout<'openLine', Evidence>;
 
+/** A new member gets the data of the leader, so it must wait while that can be the wrong data. */
+function chooseText(diagnosis: Diagnosis, cause: Finding): CauseText {
+  const text = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
+  const different = diagnosis.causes.find(({ id, members }) => id === 'data-inconsistent' && members.length > 0);
+  const isUndecided = different && !areOutvoted(diagnosis.cluster, different.members);
+  if (!isUndecided || !text.steps?.some(({ kind }) => kind === 'addMember')) {
+    return text;
+  }
+  return {
+    title: text.title,
+    remedy: l10n.t('First decide which of the other members has the right data. A restore also repairs this member.'),
+    danger: l10n.t('Do not replace it yet: it could get a copy of the wrong data.'),
+  };
+}
+
 /** `commands` and `alternative` are blocks, each for one machine. */
 export function describeCause(diagnosis: Diagnosis, cause: Finding) {
-  const text: CauseText = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
+  const text = chooseText(diagnosis, cause);
   const { steps = [], commands = [], alternative } = text;
   const run = nameRun(diagnosis.cluster.now);
   const change = steps.find(({ kind }) => kind === 'stop' || kind === 'renewCertificates');
@@ -106,10 +122,15 @@ function offerSection({ offers }: RepairOffers): ReportSection<DiagnosisButton> 
   return findings.length > 0 && { title: l10n.t('Repair, After a Plan That You Confirm'), findings };
 }
 
+function pointAtOffer({ offers }: RepairOffers, { title }: RepairOffer): string {
+  return offers.length > 1 ? l10n.t('Run the repair "{0}" above.', title) : l10n.t('Run the repair above.');
+}
+
 /** @param offersRepair False for the diagnosis within a repair. */
 export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): ReportView<DiagnosisButton> {
   const { cluster, causes, symptoms, remarks } = diagnosis;
   const repair = offersRepair ? findRepairOffers(diagnosis) : { offers: [] };
+  const verdict = decideVerdict(diagnosis, repair);
   const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding<DiagnosisButton>, 'items' | 'itemActions'> => ({
     items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
     itemActions: evidence.map(line =>
@@ -148,10 +169,10 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     const paragraphs = [
       ...(meaning ? [{ text: [meaning] }] : []),
       { label: l10n.t('What loses data'), text: [danger] },
-      { label: l10n.t('What to do'), text: [isRepaired ? l10n.t('Run the repair above.') : remedy] },
+      { label: l10n.t('What to do'), text: [isRepaired ? pointAtOffer(repair, offer) : remedy] },
     ];
     // The verdict has the title of a single cause.
-    const heading = causes.length === 1 ? l10n.t('What shows it') : title;
+    const heading = causes.length === 1 && title === verdict.sentence ? l10n.t('What shows it') : title;
     return {
       level: 'bad',
       title: heading,
@@ -192,7 +213,6 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     unreadSection(diagnosis),
   ];
   const { size: length } = new Set(cluster.files.map(({ name }) => name));
-  const verdict = decideVerdict(diagnosis, repair);
   const shown = repair.interruption ? [offerSection(repair), members, unreadSection(diagnosis)] : sections;
   // Logs also name the members of earlier times.
   const present = cluster.main ? [...diagnosis.states.keys()] : cluster.members;
@@ -296,7 +316,9 @@ function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffers): Ve
   if (interruption) {
     return { level: 'bad', sentence: interruption, detail: state };
   }
-  if (cause) {
+  // A learner that has never started costs no vote, so a member that is down is worse.
+  const isOutranked = cause?.id === 'learner-not-started' && symptom && symptomLevel(cluster, symptom.id) === 'bad';
+  if (cause && !isOutranked) {
     const more = causes.length > 1 && l10n.t('Further causes: {0}.', numberText(causes.length - 1));
     const echoes =
       consequences >= 10 &&

@@ -15,6 +15,7 @@ import { shortened } from '../../report/messageText';
 import { comment } from '../../report/printSteps';
 import { forceNewClusterAdvice } from '../../report/quorumText';
 import type { CauseText, Words } from './causeText';
+import { adviseOnCompetingData, areOutvoted, writeComparison } from './competingData';
 import {
   changeFlags,
   freeSpace,
@@ -52,9 +53,7 @@ function describeDifferentData({ cluster, node, members, names }: Words): CauseT
   const danger = l10n.t(
     'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
   );
-  // Without answers, the members whose logs report no difference count as agreeing.
-  const agreeing = voters.filter(voter => !members.includes(voter) && (!cluster.main || voter.answer));
-  if (members.length > 0 && agreeing.length * 2 > voters.length) {
+  if (members.length > 0 && areOutvoted(cluster, members)) {
     const isAlarmed = cluster.main?.alarms.includes('CORRUPT');
     return {
       title: l10n.t('{0} has different data than the other members', names),
@@ -71,22 +70,25 @@ function describeDifferentData({ cluster, node, members, names }: Words): CauseT
       plan: 'members',
     };
   }
-  const hasNoMajority = members.length > 0 || cluster.voters?.length === 2;
+  const title = l10n.t('The members have different data');
+  if (members.length > 0 || cluster.voters?.length === 2) {
+    return {
+      title,
+      meaning: l10n.t('No majority shows which is right.'),
+      remedy: adviseOnCompetingData(),
+      commands: writeComparison(cluster),
+      danger: l10n.t('Do not replace a member or disarm an alarm yet: the leader can be the one with the wrong data.'),
+      plan: 'restore',
+    };
+  }
   return {
-    title: l10n.t('The members have different data'),
-    remedy: hasNoMajority
-      ? l10n.t(
-          'No majority agrees. Start the members that are down, or restore all from one snapshot, usually that with the highest revision.',
-        )
-      : l10n.t(
-          'Compare their hashes, replace the member that differs from the majority, then disarm the alarm. If no majority agrees, restore all from one snapshot.',
-        ),
-    steps:
-      members.length > 0
-        ? []
-        : [...withTools(node), { kind: 'compareHashes', node, through: listEndpoints(cluster, voters) }],
+    title,
+    remedy: l10n.t(
+      'Compare their hashes, replace the member that differs from the majority, then disarm the alarm. If no majority agrees, restore all from one snapshot.',
+    ),
+    steps: [...withTools(node), { kind: 'compareHashes', node, through: listEndpoints(cluster, voters) }],
     danger,
-    plan: hasNoMajority ? 'restore' : 'members',
+    plan: 'members',
   };
 }
 

@@ -70,7 +70,8 @@ export const nodeCauseTexts = {
   'service-stopped': ({ names, subject = '', inspect }) => ({
     title: l10n.t('etcd is not running on {0}: the unit {1} is not active', names, subject),
     remedy: l10n.t(
-      'Read in its journal why it has stopped, then start it. Enable it too, so that it starts with the machine.',
+      'Read in its journal why it has stopped. Then start it, now and with the machine: {0}',
+      `systemctl enable --now ${shellWord(subject)}`,
     ),
     steps: inspect(() => [`journalctl -u ${shellWord(subject)} -n 30`]),
   }),

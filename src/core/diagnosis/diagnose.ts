@@ -152,7 +152,7 @@ export async function diagnose(
   return {
     cluster,
     states: decideStates(cluster, causes),
-    causes: merged(causes),
+    causes: merged(causes.toSorted((a, b) => rankCause(a) - rankCause(b))),
     symptoms: merged(unexplained),
     remarks: merged([
       ...findPastTrouble(cluster, current),
@@ -162,6 +162,11 @@ export async function diagnose(
     consequences: isDisturbed ? echoes.reduce((sum, { count }) => sum + count, 0) : 0,
     unread,
   };
+}
+
+/** The rules find causes in the order of their weight, except that a learner, which costs no vote, shows early. */
+function rankCause({ id }: Finding): number {
+  return Number(id === 'learner-not-started');
 }
 
 function findCauses(cluster: Cluster): { causes: readonly Finding[]; overruled: readonly Finding<RemarkId>[] } {

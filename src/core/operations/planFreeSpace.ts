@@ -333,11 +333,12 @@ function silenceOf(member: MemberFacts): PlanObstacle['reason'] {
 }
 
 /**
- * Returns true for a member that is down. While etcd refuses writes, waiting for it costs more than a pause of those that are left: without
+ * Returns true for a member that is down, or has never started. While etcd refuses writes, waiting for it costs more than a pause of those that are left: without
  * space, it could not even be replaced.
  */
 function isDead(member: MemberFacts): boolean {
-  return (member.endpoint === undefined || !member.status.value) && silenceOf(member) === 'memberUnreachable';
+  const isSilent = member.endpoint === undefined || !member.status.value;
+  return isSilent && ['memberUnreachable', 'memberNotStarted'].includes(silenceOf(member));
 }
 
 function isDefragmented({ member }: SpaceForecast, steps: readonly PlanStep[]): boolean {

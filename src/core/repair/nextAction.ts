@@ -261,7 +261,9 @@ function explainRest(cluster: ObservedCluster, isBlocked: boolean, decided: read
   const rest = cluster.members.filter(member => !decided.includes(member));
   const inState = (...kinds: readonly MemberState['kind'][]) => rest.filter(member => hasState(member, ...kinds));
   const empty = inState('reset', 'unstarted').filter(({ node }) => !node);
-  if (empty.length > 0) {
+  const down = inState('stopped', 'silent', 'cutOff').filter(isOnNode);
+  // A learner costs no vote, so a voter that is down comes first.
+  if (empty.length > 0 && (down.length === 0 || empty.some(({ listing }) => listing === 'voter'))) {
     return refuseFor('decideRemoval', empty);
   }
   const unknown = inState('silent', 'notAsked').filter(({ node }) => !node);
@@ -270,7 +272,10 @@ function explainRest(cluster: ObservedCluster, isBlocked: boolean, decided: read
   }
   const troubled = inState('stopped', 'silent', 'notAsked', 'cutOff', 'busy', 'learner', 'unstarted');
   if (troubled.length > 0) {
-    return refuseFor(isBlocked ? 'noMajority' : 'byHand', troubled);
+    return refuseFor(
+      isBlocked ? 'noMajority' : 'byHand',
+      troubled.filter(member => !empty.includes(member)),
+    );
   }
   const removed = inState('removed');
   return removed.length > 0 ? refuseFor('decideReplacement', removed) : refuse('byHand');

@@ -1,6 +1,7 @@
 /** Runs the loop of a repair on the real nodes. */
 
 import { setTimeout } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../../core/base/errors';
 import { converge } from '../../../core/repair/converge';
 import { type Decisions, isCoveredBy, type NextStep, type RepairAction } from '../../../core/repair/nextAction';
@@ -129,6 +130,7 @@ async function freeSpace({ freeing }: PreparedAction, context: ApplyContext): Pr
     return { level: 'bad', sentence: `${sentence}.`, note: detail };
   }
   const { signal, warn, writer } = context;
+  warn?.(l10n.t('Compacting, defragmenting each member, and disarming the alarm…'));
   const outcome = await freeing.apply({ signal, warn, writer });
   return outcome.level === 'bad' || signal?.aborted ? outcome : undefined;
 }

@@ -5,6 +5,7 @@ import { hasState, labelPeer } from '../../../core/repair/observedCluster';
 import type { RepairRefusal } from '../../../core/repair/refusal';
 import { bytesText, shortened } from '../../../report/messageText';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
+import { adviseOnCompetingData } from '../competingData';
 import { restorePlanCommand } from '../remedies';
 import { listNames, type RepairRequest } from './repairCommand';
 import type { Survey } from './surveyNodes';
@@ -93,18 +94,13 @@ export function describeRefusal(
       return [
         cluster.members.some(member => all.includes(labelPeer(member)) && hasState(member, 'reset'))
           ? l10n.t('{0} is still a member, but its node was reset', names)
-          : l10n.t('{0} was added as a member, and has never started', names),
+          : l10n.t('{0} was added, and has never started', names),
         l10n.t('Remove it from the cluster. The machine can then join again.'),
       ];
     case 'needsHost':
       return [l10n.t('The repair requires the machine of {0}', names), l10n.t('Name it with --ssh too.')];
     case 'competing':
-      return [
-        l10n.t('The members have different data, and no majority shows which is right'),
-        l10n.t(
-          'Start the members that are down. If that decides nothing, save a snapshot of each side, compare them with etcdscope diff, and give the right one with --from.',
-        ),
-      ];
+      return [l10n.t('The members have different data, and no majority shows which is right'), adviseOnCompetingData()];
     case 'stranger':
       return [
         l10n.t('The cluster has no member with the peer URL of {0}', names),
@@ -112,9 +108,9 @@ export function describeRefusal(
       ];
     case 'unaccounted':
       return [
-        l10n.t('{0} does not answer, and its machine was not checked', names),
+        l10n.t('{0} does not answer, and its machine could not be checked', names),
         l10n.t(
-          'Start each such machine, and name it with --ssh: it can have the newest data. Only if it is lost for good, name it with --gone.',
+          'Start each such machine: it can have the newest data. The repair requires --ssh for it. Only if it is lost for good, name it with --gone.',
         ),
       ];
     case 'notReplaceable':

@@ -1,11 +1,8 @@
 /** A repair as a report: its cause, what it loses, and its steps. */
 
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellWord';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { lossesOfData } from '../../../core/diagnosis/finding';
-import type { Member } from '../../../core/diagnosis/knownMember';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { nodeFolder } from '../../../core/nodes/drivers/driver';
 import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
@@ -28,6 +25,7 @@ import { goodIfSeen } from '../../../report/verdict';
 import type { Lines } from '../../clusterChange';
 import { utcTimeText } from '../../history/timeSpanTexts';
 import type { ChangeButton, ChangeRun, ChangeView } from '../../longChange';
+import { listSides, writeComparison } from '../competingData';
 import { describeCause, describeSymptom, diagnosisView } from '../diagnosisView';
 import { namesOfMembers } from '../remedies';
 import type { RepairProposal } from './carryOutRepair';
@@ -133,6 +131,10 @@ function wordRefusal(survey: Survey, refusal: RepairRefusal, request: RepairRequ
 /** Returns a refusal in a few sentences, for the end of a plan or of a run. */
 export function summarizeRefusal(survey: Survey, refusal: RepairRefusal, request: RepairRequest): string {
   const { sentence, detail, command } = wordRefusal(survey, refusal, request);
+  const cause = survey.diagnosis.causes.find(({ members }) => members.some(({ name }) => refusal.names.includes(name)));
+  if (refusal.reason === 'byHand' && cause) {
+    return `${describeCause(survey.diagnosis, cause).title}. ${l10n.t('etcdscope diagnose shows what to do.')}`;
+  }
   if (refusal.reason === 'byHand' && refusal.names.length > 0) {
     return l10n.t('A person has to check {0}. etcdscope diagnose shows how.', listNames(refusal.names));
   }
@@ -175,11 +177,8 @@ function listCauses(diagnosis: Diagnosis): Lines {
   return diagnosis.causes.map(cause => describeCause(diagnosis, cause).title);
 }
 
-function competingSection({ states }: Diagnosis): ReportSection {
-  const answering = [...states.keys()].filter(({ answer }) => answer);
-  const identify = ({ answer }: Member) => `${answer?.clusterId} ${answer?.members.length} ${answer?.hash?.hash}`;
-  const groups = [...groupBy(answering, identify).values()];
-  const rows = groups.map(members => ({ members, answer: members[0]?.answer }));
+function competingSection({ cluster }: Diagnosis): ReportSection {
+  const rows = listSides(cluster).map(members => ({ members, answer: members[0]?.answer }));
   const table = buildTable(rows, [
     { title: l10n.t('Members'), cell: ({ members }) => namesOfMembers(members) },
     { title: l10n.t('Cluster ID'), cell: ({ answer }) => answer?.clusterId ?? '' },
@@ -187,11 +186,7 @@ function competingSection({ states }: Diagnosis): ReportSection {
     { title: l10n.t('Size'), cell: ({ answer }) => bytesText(answer?.databaseBytes ?? 0) },
     { title: l10n.t('Accepts writes'), cell: ({ answer }) => (answer?.hasLeader ? l10n.t('yes') : l10n.t('no')) },
   ]);
-  const commands = groups.map(
-    (members, index) =>
-      `etcdscope snapshot save side-${index + 1}.db --ssh ${shellWord(members.find(({ node }) => node)?.node?.sshHost ?? 'NODE')}`,
-  );
-  return { title: l10n.t('The Sets of Data'), table, commands };
+  return { title: l10n.t('The Sets of Data'), table, commands: [writeComparison(cluster).join('\n')] };
 }
 
 export interface PlanText {
@@ -317,7 +312,7 @@ function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAske
       ),
     kept &&
       l10n.t(
-        'The history. The revision is raised by billions, so that clients drop their caches, and compacted, which is irreversible, and the cluster gets a new ID.',
+        'The history: it is compacted, which is irreversible. The cluster gets a new ID, and a revision that is higher by billions, so that clients drop their caches.',
       ),
     discards.length > 0 &&
       l10n.t(

@@ -204,7 +204,7 @@ function adviseOnDifferentData(cluster: Cluster): Advice {
   }
   return {
     text: l10n.t(
-      'No majority of the members is known to agree, so do not replace one yet. Save a snapshot of each member, stop client writes, start the members that are down, and check again. If the result is the same, restore all members from one snapshot, usually that with the highest revision: open the file, and follow its restore plan.',
+      'No majority of the members is known to agree, so do not replace one yet. Save a snapshot of each member, stop client writes, start the members that are down, and check again. If the result is the same, compare the snapshots, and restore all members from the right one: open the file, and follow its restore plan.',
     ),
     commands: snapshots,
     remedies: ['saveSnapshot', 'planRestore'],
