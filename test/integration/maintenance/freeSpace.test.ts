@@ -6,8 +6,9 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health/collectFacts';
 import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/operations';
-import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
+import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd, withEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';
+import { onceConnected } from '../../support/etcd/startEtcd';
 import { eventually } from '../../support/eventually';
 import { runToResult } from '../../support/runInTest';
 
@@ -127,4 +128,15 @@ describe('freeing space', function () {
       await etcd.stop();
     }
   });
+
+  it('works beside a learner that has never started @slow', () =>
+    withEtcd({ members: 1, quota }, async ({ etcd, open }) => {
+      const store = await open();
+      await onceConnected(() => etcd.etcdctl(['member', 'add', 'new', '--learner', '--peer-urls=http://127.0.0.1:1']));
+      await fillQuota(store);
+      const plan = planFreeSpace(await collectFacts(store));
+      assert.deepEqual(plan.obstacles, []);
+      assert.equal((await runPlan(store, plan)).outcome, 'done');
+      await store.put(bytesFromText('/accepted'), value);
+    }));
 });
