@@ -6,6 +6,7 @@ import { type Evidence, factIn, second } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
 import { idOf } from '../../core/diagnosis/knownMember';
 import type { Run } from '../../core/diagnosis/logs/run';
+import { areCompared } from '../../core/diagnosis/membership';
 import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
@@ -363,7 +364,7 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   // Since 3.6, etcd raises the alarm NOSPACE without a line in its log. No release repeats an alarm at its start.
   const knowsAlarms =
     main !== undefined || members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
-  const isCompared = !main || main.members.length === 1 || members.every(({ answer }) => answer?.hash);
+  const isCompared = !main || main.members.length === 1 || areCompared(cluster, members);
   const isAllSeen = isCompared && isAnySeen && unseen.length === 0 && isAllRead && knowsAlarms && hasAllAnswers;
   const detail = [
     state,

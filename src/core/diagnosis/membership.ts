@@ -1,5 +1,6 @@
 /** Who belongs to the cluster and who has its data, from comparing the answers and the nodes with each other. */
 
+import { groupBy } from '../base/collections';
 import { type ComparedData, type Divergence, findDivergedMembers } from '../health/members/memberState';
 import type { Cluster } from './clusterPicture';
 import { initialClusterOf, type Member, peerUrlOf } from './knownMember';
@@ -73,4 +74,21 @@ export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Diverge
 /** `--force-new-cluster` splits a cluster, and keeps its ID. */
 export function isSeparate(answer: LiveAnswer, list: LiveAnswer): boolean {
   return answer.clusterId !== list.clusterId || (answer.members.length === 1 && list.members.length > 1);
+}
+
+/** Returns the members whose hashes say nothing, because they have compacted to a different revision than most. */
+export function listIncomparable({ members }: Cluster): readonly Member[] {
+  const hashed = members.filter(({ answer }) => answer?.hash);
+  const groups = [...groupBy(hashed, ({ answer }) => answer?.hash?.compactRevision).values()];
+  return groups
+    .sort((a, b) => b.length - a.length)
+    .slice(1)
+    .flat();
+}
+
+/** Returns true if the hashes of some members show whether they have the same data. */
+export function areCompared(cluster: Cluster, members: readonly Member[]): boolean {
+  return (
+    members.length === 1 || (members.every(({ answer }) => answer?.hash) && listIncomparable(cluster).length === 0)
+  );
 }

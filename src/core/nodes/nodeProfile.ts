@@ -72,6 +72,8 @@ export interface NodeProfile {
   readonly hasData: boolean;
   /** When a file of these was last written, in milliseconds since 1970; undefined if there is none. */
   readonly writtenAt: number | undefined;
+  /** When the folder `member` was created or moved there, in milliseconds since 1970. */
+  readonly replacedAt: number | undefined;
   /** Of the last repair; undefined if there is none. `isLocked` is true while one runs. */
   readonly journal: { readonly content: string; readonly writtenAt: number } | undefined;
   readonly isLocked: boolean;

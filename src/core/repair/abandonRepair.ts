@@ -2,7 +2,7 @@
 
 import { shellWord } from '../base/shellWord';
 import { distributionOf } from '../nodes/distributions';
-import { stoppedManifests } from '../nodes/drivers/controlPlaneSteps';
+import { manifests, stoppedManifests } from '../nodes/drivers/controlPlaneSteps';
 import { nodeFolder } from '../nodes/drivers/driver';
 import { writeScript } from '../nodes/nodeScript';
 import type { NodeSetup } from '../nodes/nodeSetup';
@@ -21,6 +21,7 @@ export interface NodeChanges {
 }
 
 export const stoppedApiServer = `${stoppedManifests}/kube-apiserver.yaml`;
+export const startApiServer = `mv -n ${stoppedApiServer} ${manifests}/`;
 
 /** @param run See `nameRun`. @throws as the shell does. */
 export async function readChanges(node: NodeSetup, run: string, shell: NodeShell): Promise<NodeChanges> {

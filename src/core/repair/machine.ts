@@ -9,7 +9,9 @@ import { adminConfiguration, adminKubectl, findEncryptionConfiguration } from '.
 import { localClient, type NodeProfile } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
 import { blanks, type NodeSetup } from '../nodes/nodeSetup';
+import { stoppedApiServer } from './abandonRepair';
 import { lockFile, type NodeShell, type ScriptResult } from './nodeShell';
+import { isPlainValue } from './observedCluster';
 import type { Doubt } from './refusal';
 
 export interface Machine extends Partial<KubernetesFacts> {
@@ -25,6 +27,8 @@ export interface Machine extends Partial<KubernetesFacts> {
 interface KubernetesFacts {
   /** The `--etcd-servers` of its API server, also if that is stopped. */
   readonly etcdServers: string;
+  /** True if a repair has moved the manifest of its API server away. */
+  readonly isApiServerStopped: boolean;
   /** What kubectl says with its `admin.conf`; undefined if it has none, or no kubectl that root can safely run. */
   readonly kubectl: ScriptResult | undefined;
   /** When the certificate in its `admin.conf` expires, in milliseconds since 1970. */
@@ -32,9 +36,6 @@ interface KubernetesFacts {
   /** The certificate of the CA of Kubernetes, in PEM; empty if it has none. */
   readonly authority: string;
 }
-
-/** What needs no quotes in a shell, in sed or in YAML. */
-const plainValue = /^[\w/][\w.:/,[\]-]*$/;
 
 /** Returns the machines that a diagnosis has probed with the rights of root. */
 export function listMachines(diagnosis: Diagnosis): readonly Machine[] {
@@ -60,6 +61,7 @@ export async function addKubernetesFacts(machine: Machine, shell: NodeShell): Pr
   return {
     ...machine,
     etcdServers: await read(...findEncryptionConfiguration, `echo "$server" | grep -oE -e '--etcd-servers[= ][^ ]+'`),
+    isApiServerStopped: (await run(`[ -e ${stoppedApiServer} ]`)).isSuccess,
     kubectl: hasKubectl
       ? await run(`timeout 20 ${adminKubectl} get --raw=/api/v1/namespaces/kube-system >/dev/null`)
       : undefined,
@@ -109,7 +111,7 @@ function checkSettings(node: NodeSetup, profile: NodeProfile): Doubt | undefined
     'initial-advertise-peer-urls': node.peerUrl,
     'data-dir': flags.get('data-dir')?.startsWith('/') ? node.dataDirectory : '',
   };
-  const isUsable = (value: string) => plainValue.test(value) && !Object.values<string>(blanks).includes(value);
+  const isUsable = (value: string) => isPlainValue(value) && !Object.values<string>(blanks).includes(value);
   const unusable = flags.has('wal-dir') ? 'wal-dir' : Object.entries(values).find(([, value]) => !isUsable(value))?.[0];
   if (unusable) {
     return { reason: 'setting', subject: unusable };

@@ -3,9 +3,10 @@
 import { areMembersHealthy, type MemberState } from '../health/members/memberState';
 import { addLogSpace } from '../nodes/drivers/commonDriver';
 import {
+  findNamed,
   hasState,
-  isNameOf,
   isOnNode,
+  isPlainValue,
   isSamePeer,
   labelPeer,
   listHosts,
@@ -16,7 +17,7 @@ import { type RepairRefusal, refuse } from './refusal';
 import { type EarlierRepair, isOpen } from './repairJournal';
 import type { KeptState, RepairKind } from './repairPlan';
 
-/** What only a person can decide. Words name members as `isNameOf` reads them; one that names none is ignored. */
+/** What only a person can decide. Words name members as `findNamed` reads them; one that names none is ignored. */
 export interface Decisions {
   /** These members may be removed. */
   readonly gone: readonly string[];
@@ -93,7 +94,7 @@ export function decideNextStep(cluster: ObservedCluster, decisions: Decisions): 
   if (gap) {
     return gap;
   }
-  const gone = members.filter(member => isNamed(member, decisions.gone));
+  const gone = findNamed(cluster, decisions.gone);
   const present = gone.filter(member => !canBeGone(member));
   if (present.length > 0) {
     return refuseFor('notGone', present);
@@ -122,10 +123,6 @@ export function decideNextStep(cluster: ObservedCluster, decisions: Decisions): 
     return decideBesideQuorum(cluster, decisions, gone);
   }
   return decideWithoutQuorum(cluster, gone);
-}
-
-function isNamed(member: ObservedMember, words: readonly string[]): boolean {
-  return words.some(word => word === member.id || word === member.node?.setup.host || isNameOf(word, member));
 }
 
 function refuseFor(reason: RepairRefusal['reason'], members: readonly ObservedMember[]): RepairRefusal {
@@ -187,7 +184,8 @@ function decideRest(cluster: ObservedCluster, earlier: NonNullable<ObservedClust
 
 function decideBesideQuorum(cluster: ObservedCluster, decisions: Decisions, gone: readonly ObservedMember[]): NextStep {
   const { members, alarms } = cluster;
-  const isChosen = (member: ObservedMember) => isNamed(member, decisions.replace);
+  const chosen = findNamed(cluster, decisions.replace);
+  const isChosen = (member: ObservedMember) => chosen.includes(member);
   const serving = members.filter(member => hasState(member, 'serving'));
   const diverged = members.filter(member => hasState(member, 'diverged'));
   // A compaction or a removal could destroy what shows which side is right, so this decision comes first.
@@ -234,6 +232,10 @@ function decideReplacement(
   const unfit = checkTargets(targets);
   if (unfit) {
     return unfit;
+  }
+  const unusable = others.filter(({ name, peerUrl }) => !isPlainValue(name) || !isPlainValue(peerUrl));
+  if (unusable.length > 0) {
+    return refuseFor('unusableName', unusable);
   }
   const requiredBytes = addLogSpace(cluster.databaseBytes);
   const small = targets.filter(({ node }) => (node?.freeBytes ?? requiredBytes) < requiredBytes);

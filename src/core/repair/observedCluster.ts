@@ -96,3 +96,18 @@ export function isNameOf(word: string, { name, peerUrl }: Peer): boolean {
 export function labelPeer({ name, peerUrl }: Peer): string {
   return name || hostOf(peerUrl);
 }
+
+/** Returns true if a text needs no quotes in a shell, in sed or in YAML. */
+export function isPlainValue(text: string): boolean {
+  return /^[\w/][\w.:/,[\]-]*$/.test(text);
+}
+
+/** Returns the members that some words of the user name. The name of a member comes first, because it can be the host of a different one. */
+export function findNamed({ members }: ObservedCluster, words: readonly string[]): readonly ObservedMember[] {
+  const find = (word: string) => {
+    const exact = members.filter(({ id, name }) => word === id || word === name);
+    return exact.length > 0 ? exact : members.filter(each => word === each.node?.setup.host || isNameOf(word, each));
+  };
+  const named = words.flatMap(find);
+  return members.filter(member => named.includes(member));
+}

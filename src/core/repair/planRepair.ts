@@ -152,7 +152,8 @@ function planReplacement(plan: RepairPlan, cluster: ObservedCluster, { targets }
     }
   }
   guards.push(guard);
-  if (discards.length > 0) {
+  // The copy comes from the leader, so wrong data there would become the majority.
+  if (others.length > 1) {
     guards.push({ kind: 'requireAgreement', node: first, through });
   }
   // A new member would take the alarm over, and refuse the reads of its kubelet.

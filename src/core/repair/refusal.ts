@@ -27,6 +27,8 @@ export interface RepairRefusal {
     | 'clock'
     | 'authority'
     | 'kubectl'
+    | 'incomparable'
+    | 'unusableName'
     // The person has to change the request.
     | 'conflict'
     | 'twins'

@@ -99,6 +99,7 @@ all=$(printf '%s\n' "$all"; settings_of "$(printf '%s\n' "$manifests" "$parked" 
     while read -r bytes owner file; do printf '%s\n' "$bytes $owner ${'$'}{file#"$root"}"; done
   part ls "$data"; run ls -la "$root$data/" | grep ' member$'; run ls -laR "$root$data/member" | head -n 300
   part written "$data"; run stat -c '%Y %n' "$root$data/member/snap/db" "$root$data"/member/wal/*.wal | tail -n 1000
+  part replaced "$data"; run stat -c %Z "$root$data/member"
   part df "$data"; run df -Pk "$root$data"
 done
 

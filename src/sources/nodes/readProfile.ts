@@ -157,12 +157,17 @@ function findProcess(
   };
 }
 
-function readDataFiles(output: ProbeOutput, dataDirectory: string): Pick<NodeProfile, 'hasData' | 'writtenAt'> {
-  const part = output.all('written').find(({ path }) => path.replace(/\/+$/, '') === dataDirectory);
-  const lines = part?.text.split('\n').filter(Boolean) ?? [];
+function readDataFiles(
+  output: ProbeOutput,
+  dataDirectory: string,
+): Pick<NodeProfile, 'hasData' | 'writtenAt' | 'replacedAt'> {
+  const find = (name: 'written' | 'replaced') =>
+    output.all(name).find(({ path }) => path.replace(/\/+$/, '') === dataDirectory);
+  const lines = find('written')?.text.split('\n').filter(Boolean) ?? [];
   return {
     hasData: lines.some(line => line.endsWith('/db')) && lines.some(line => line.endsWith('.wal')),
     writtenAt: Math.max(0, ...lines.map(line => Number.parseInt(line, 10) * second || 0)) || undefined,
+    replacedAt: Number(find('replaced')?.text) * second || undefined,
   };
 }
 

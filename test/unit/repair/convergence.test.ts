@@ -294,4 +294,25 @@ describe('a repair, from any state and with an interruption after each step', ()
     assert.equal(end !== 'interrupted' && isAction(end) && end.kind, 'replace');
     assert.equal(model.named('m3').isParked, undefined);
   });
+
+  it('gives no member a copy while the others differ, even if the observation has missed that', async () => {
+    const model = new ModelCluster(['none', 'none', 'emptied'], []);
+    const cluster = model.observe();
+    const [action = assert.fail()] = planCourse(cluster, { gone: [], replace: [] }).actions;
+    model.named('m1').data = 'changed';
+    const failure = await model.carryOut(beginRun(planAction(cluster, action, '20270101-000001'), noJournals));
+    assert.deepEqual([failure?.output, model.named('m3').listing], ['requireAgreement', 'voter']);
+  });
+
+  it('takes a word for the name of a member before the name of a host, and refuses a name that settings cannot hold', () => {
+    const cluster = new ModelCluster(['none', 'none', 'changed'], []).observe();
+    const planWith = (names: readonly string[], word: string) => {
+      const members = cluster.members.map((member, index) => ({ ...member, name: names[index] ?? '' }));
+      const { actions, end } = planCourse({ ...cluster, members }, { gone: [], replace: [word] });
+      return end === 'healthy' ? actions[0]?.targets[0]?.node?.setup.host : end.reason;
+    };
+    assert.equal(planWith(['m1', 'm3', 'm2'], 'm2'), 'm3');
+    assert.equal(planWith(['m1', 'm3', 'm2'], 'm3'), 'decideReplacement');
+    assert.equal(planWith(['m1', 'a b', 'm3'], 'm3'), 'unusableName');
+  });
 });

@@ -2,14 +2,13 @@
 
 import * as l10n from '@vscode/l10n';
 import { distributionOf } from '../../../core/nodes/distributions';
-import { manifests } from '../../../core/nodes/drivers/controlPlaneSteps';
 import { nodeFolder } from '../../../core/nodes/drivers/driver';
 import {
   closeJournal,
   isPartlySwapped,
   type NodeChanges,
   readChanges,
-  stoppedApiServer,
+  startApiServer,
 } from '../../../core/repair/abandonRepair';
 import type { NodeShell } from '../../../core/repair/nodeShell';
 import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
@@ -100,8 +99,7 @@ function describeChanges(
     lines.push(l10n.t('etcd stays stopped on {0}. This starts it there: {1}', host, startCommand));
   }
   if (isApiServerStopped) {
-    const command = `mv -n ${stoppedApiServer} ${manifests}/`;
-    lines.push(l10n.t('The API server stays stopped on {0}. This starts it there: {1}', host, command));
+    lines.push(l10n.t('The API server stays stopped on {0}. This starts it there: {1}', host, startApiServer));
   }
   return lines;
 }

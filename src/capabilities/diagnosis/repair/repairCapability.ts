@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
+import { listIncomparable } from '../../../core/diagnosis/membership';
 import { planCourse, predictEffect } from '../../../core/repair/nextAction';
 import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
 import { continueRun, type RepairRun, selectSteps } from '../../../core/repair/runRepair';
@@ -145,6 +146,10 @@ async function offerRepair(
   if (!first) {
     if (end !== 'healthy') {
       return end;
+    }
+    const incomparable = listIncomparable(survey.diagnosis.cluster);
+    if (incomparable.length > 0) {
+      return refuse('incomparable', ...incomparable.map(({ name }) => name));
     }
     if (isSettled(survey)) {
       return withoutSteps(access, healthyView(survey, request));

@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import type { Machine } from '../../../core/repair/machine';
 import type { RepairAction } from '../../../core/repair/nextAction';
-import { labelPeer, listHosts } from '../../../core/repair/observedCluster';
+import { isNameOf, isOnNode, labelPeer, type MemberOnNode } from '../../../core/repair/observedCluster';
 import { shortened } from '../../../report/messageText';
 
 export interface RepairRequest {
@@ -35,13 +35,20 @@ export function listNames(names: readonly string[]): string {
   return names.map(shortened).sort().join(', ');
 }
 
+/** A diagnosis names members, and a plan names machines, so both are given if they differ. */
+function labelMachine(member: MemberOnNode): string {
+  const { host } = member.node.setup;
+  const isClear = member.name === '' || isNameOf(host, { name: member.name, peerUrl: '' });
+  return isClear ? host : l10n.t('{0} (member {1})', host, member.name);
+}
+
 /** Returns what an action does, without a period. */
 export function describeAction({ kind, targets, gone, continues }: RepairAction): string {
   if (continues) {
     const { plan } = continues;
     return l10n.t('Finish the interrupted repair of {0}', listNames([...plan.targets, ...plan.gone.map(labelPeer)]));
   }
-  const names = listNames(listHosts(targets));
+  const names = listNames(targets.filter(isOnNode).map(labelMachine));
   switch (kind) {
     case 'replace':
       return l10n.t('Replace the data of {0} with a copy from the other members', names);

@@ -128,7 +128,7 @@ export function failureOutcome({ run, failure: { index, output = '', error } }: 
   const halfway = l10n.t('Members can be stopped. Run the same command again to continue, or add --undo.');
   const state = {
     preparation: untouched,
-    guards: run.isNew ? untouched : halfway,
+    guards: run.isNew ? `${untouched} ${l10n.t('etcdscope diagnose shows what to do.')}` : halfway,
     reversible: halfway,
     final: l10n.t(
       'The repair is not finished. Remove that reason, and run the same command again. To give it up, add --abandon.',

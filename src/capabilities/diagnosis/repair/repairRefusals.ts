@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import { stoppedManifests } from '../../../core/nodes/drivers/controlPlaneSteps';
+import { startApiServer } from '../../../core/repair/abandonRepair';
 import { hasState, labelPeer } from '../../../core/repair/observedCluster';
 import type { RepairRefusal } from '../../../core/repair/refusal';
 import { bytesText, shortened } from '../../../report/messageText';
@@ -130,11 +131,36 @@ export function describeRefusal(
       ];
     case 'kubectl': {
       const { node, kubectl } = machines.find(each => each.kubectl?.isSuccess === false) ?? {};
+      const stopped = machines.find(each => each.isApiServerStopped);
       return [
         l10n.t('All members serve, but kubectl does not work on {0}', shortened(node?.host ?? '')),
-        l10n.t('Check its API server. kubectl says: {0}', shortened(kubectl?.output.trim().split('\n').at(-1) ?? '')),
+        stopped
+          ? l10n.t(
+              'The API server stays stopped on {0}. This starts it there: {1}',
+              shortened(stopped.node.host),
+              startApiServer,
+            )
+          : l10n.t(
+              'Check its API server. kubectl says: {0}',
+              shortened(kubectl?.output.trim().split('\n').at(-1) ?? ''),
+            ),
       ];
     }
+    case 'incomparable':
+      return [
+        l10n.t(
+          'All members serve, but the data of {0} cannot be compared: it has compacted to a different revision',
+          names,
+        ),
+        l10n.t(
+          'Run this again after the next compaction. Kubernetes makes one every 5 minutes, and etcdscope compact makes one now.',
+        ),
+      ];
+    case 'unusableName':
+      return [
+        l10n.t('The name or the peer URL of {0} cannot be written into the settings of a new member', names),
+        l10n.t('Give it a --name of only letters, digits, dots and hyphens, and restart it. Then run this again.'),
+      ];
     case 'notGone':
       return [
         l10n.t('Not gone: {0} still answers', names),

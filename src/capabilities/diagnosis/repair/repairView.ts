@@ -3,10 +3,19 @@
 import * as l10n from '@vscode/l10n';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { lossesOfData } from '../../../core/diagnosis/finding';
+import { areCompared } from '../../../core/diagnosis/membership';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { nodeFolder } from '../../../core/nodes/drivers/driver';
 import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
-import { hasState, isNameOf, isOnNode, isSamePeer, labelPeer, listHosts } from '../../../core/repair/observedCluster';
+import {
+  findNamed,
+  hasState,
+  isOnNode,
+  isSamePeer,
+  labelPeer,
+  listHosts,
+  type ObservedCluster,
+} from '../../../core/repair/observedCluster';
 import type { RepairRefusal } from '../../../core/repair/refusal';
 import type { RepairPlan } from '../../../core/repair/repairPlan';
 import type { PlannedStep, RepairRun } from '../../../core/repair/runRepair';
@@ -51,7 +60,7 @@ export function healthyView(
   { machines, diagnosis, cluster }: Survey,
   request: RepairRequest,
 ): Pick<ReportView, 'verdict' | 'sections'> {
-  const isCompared = cluster.members.length === 1 || [...diagnosis.states.keys()].every(({ answer }) => answer?.hash);
+  const isCompared = areCompared(diagnosis.cluster, [...diagnosis.states.keys()]);
   const detail = [
     isCompared
       ? l10n.t('All members serve the same data, without alarms.')
@@ -76,13 +85,17 @@ export function healthyView(
 
 /** The same command must work again after it has removed a member, so such a word is no error. */
 function listUnusedWords({ cluster }: Pick<Survey, 'cluster'>, { gone, replace }: RepairRequest): Lines {
-  const unused = [...gone, ...replace].filter(
-    word =>
-      !cluster.members.some(member => isNameOf(word, member) || [member.id, member.node?.setup.host].includes(word)),
-  );
-  return unused.length > 0 && cluster.clusterId !== undefined
-    ? [l10n.t('There is no member {0}.', listNames(unused))]
-    : [];
+  const unused = [...gone, ...replace].filter(word => findNamed(cluster, [word]).length === 0);
+  const sound = replace.filter(word => namesServingMember(cluster, word));
+  return [
+    unused.length > 0 && cluster.clusterId !== undefined && l10n.t('There is no member {0}.', listNames(unused)),
+    sound.length > 0 && l10n.t('Nothing shows that {0} has wrong data, so it is not replaced.', listNames(sound)),
+  ];
+}
+
+function namesServingMember(cluster: ObservedCluster, word: string): boolean {
+  const named = findNamed(cluster, [word]);
+  return named.length > 0 && named.every(member => hasState(member, 'serving'));
 }
 
 /** The reasons for which the diagnosis has the next step. */
@@ -98,8 +111,13 @@ const explainedByDiagnosis: readonly RepairRefusal['reason'][] = [
 ];
 
 /** Returns the command that makes progress after a refusal; undefined if only a person can. */
-function findNextCommand({ machines }: Survey, refusal: RepairRefusal, request: RepairRequest): string | undefined {
-  const decisions = followAdvice(refusal, request);
+function findNextCommand(
+  { machines, cluster }: Survey,
+  refusal: RepairRefusal,
+  request: RepairRequest,
+): string | undefined {
+  const replace = request.replace.filter(word => !namesServingMember(cluster, word));
+  const decisions = followAdvice(refusal, { ...request, replace });
   if (decisions) {
     return writeRepairCommand(machines, { ...request, ...decisions });
   }

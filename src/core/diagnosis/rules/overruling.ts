@@ -26,6 +26,8 @@ const claims: Partial<Record<CauseId, 'alarm' | 'certificate' | 'learner' | 'noQ
   'clock-skew': 'nothing',
 };
 
+const damages: readonly CauseId[] = ['db-damaged', 'wal-damaged', 'db-not-recoverable'];
+
 /** Returns true if a member answers, has a leader, and belongs to the cluster of the others. */
 export function isProvenHealthy({ main }: Pick<Cluster, 'main'>, { answer }: Member): boolean {
   return answer?.hasLeader === true && answer.clusterId === main?.clusterId;
@@ -43,8 +45,19 @@ function hasOnlySmallDatabases({ members }: Cluster): boolean {
   return nodes.length > 0 && nodes.every(isSmall);
 }
 
+/** Returns true if a log says that data is corrupted, but other data has taken its place, and etcd has not been started with that. */
+function isAboutFormerData({ id, members, evidence }: Finding): boolean {
+  const loggedAt = Math.max(0, ...evidence.map(({ time }) => time));
+  const isReplaced = ({ node, runs }: Member) =>
+    node?.hasData && node.isRunning === false && (node.replacedAt ?? 0) > Math.max(loggedAt, runs.at(-1)?.to ?? 0);
+  return damages.includes(id) && loggedAt > 0 && members.length > 0 && members.every(isReplaced);
+}
+
 /** Returns a cause from logs without the members for which it is disproved; undefined if nothing remains of it. */
 export function checkAgainstAnswers(cluster: Cluster, finding: Finding): Finding | undefined {
+  if (isAboutFormerData(finding)) {
+    return undefined;
+  }
   const { main, members: all, voters = [] } = cluster;
   if (!main) {
     return finding.id === 'quota-exceeded' && hasOnlySmallDatabases(cluster) ? undefined : finding;
@@ -82,7 +95,7 @@ export function isCoveredBy(proven: readonly Finding[], { id, members }: Finding
     proven.some(
       each => each.members.includes(member) && each.id !== 'manifest-missing' && !each.id.startsWith('cert-'),
     );
-  const isAboutData = ['db-damaged', 'wal-damaged', 'db-not-recoverable', 'disk-full'].includes(id);
+  const isAboutData = damages.includes(id) || id === 'disk-full';
   const isOfAuthority = id === 'cert-wrong-ca' && proven.some(each => each.id === 'ca-differs');
   const isSplit = id === 'cluster-id-mismatch' && proven.some(each => each.id === 'started-empty');
   return (

@@ -4,7 +4,7 @@ import { groupBy } from '../../base/collections';
 import { factIn } from '../evidence';
 import { certain, isExplained, type Rule } from '../finding';
 import { factOnNode, type Member } from '../knownMember';
-import { findDifferentData, findListing, findMemberList, isRelated, isReset } from '../membership';
+import { areCompared, findDifferentData, findListing, findMemberList, isRelated, isReset } from '../membership';
 import { isProvenHealthy } from './overruling';
 
 export const resetNode: Rule = cluster =>
@@ -36,7 +36,7 @@ export const differentData: Rule = cluster => {
     );
     return [certain('data-inconsistent', diverged, [...hashes, alarmed[0]])];
   }
-  const isEqual = cluster.voters?.every(({ answer }) => answer?.hash) === true;
+  const isEqual = cluster.voters !== undefined && areCompared(cluster, cluster.voters);
   return alarmed.length > 0 ? [certain(isEqual ? 'corrupt-alarm-left' : 'data-inconsistent', [], alarmed)] : [];
 };
 

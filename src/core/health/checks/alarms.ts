@@ -186,18 +186,18 @@ export const hashKv = defineCheck({
       const status = gradeHashes({ isCompared: comparable.length > 1, differs: isDiverged(member) });
       return findingOf(member, { status, details: [own.hash.toString(), own.compactRevision.toString()] });
     });
-    const compared = findings.filter(({ status }) => status !== 'unknown').length;
+    const compared = findings.filter(({ status }) => status !== 'unknown');
     const differs = findings.some(({ status }) => status === 'critical');
     return {
-      status: gradeHashes({ isCompared: compared > 0, differs }),
+      status: gradeHashes({ isCompared: compared.length > 0, differs }),
       measured: {
         revision: value.revision.toString(),
-        hashes: new Set(hashes.map(({ hash, compactRevision }) => `${compactRevision} ${hash}`)).size,
-        compared,
+        hashes: differs ? new Set(compared.map(({ details }) => details?.join())).size : Math.min(compared.length, 1),
+        compared: compared.length,
         ...(differs && nameOutvoted(facts)),
       },
       members: findings,
-      ...(compared === 0 && { problem: { code: 'notAsked', facts: { reason: 'nothingToCompare' } } }),
+      ...(compared.length === 0 && { problem: { code: 'notAsked', facts: { reason: 'nothingToCompare' } } }),
     };
   },
 });

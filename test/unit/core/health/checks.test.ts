@@ -77,7 +77,8 @@ describe('checks of the health report', () => {
       assert.equal(statusOf(hashes([1, 5n], [2, 5n], [1, 5n]), 'hashKv'), 'critical');
       assert.equal(statusOf(hashes([1, 5n], [2, 6n], [1, 5n]), 'hashKv'), 'ok');
       assert.equal(statusOf(hashes([1, 5n], [2, 6n], [3, 7n]), 'hashKv'), 'unknown');
-      assert.deepEqual(checkOf(hashes([1, 5n], [2, 6n], [1, 5n]), 'hashKv')?.measured?.compared, 2);
+      const { compared, hashes: versions } = checkOf(hashes([1, 5n], [2, 6n], [1, 5n]), 'hashKv')?.measured ?? {};
+      assert.deepEqual([compared, versions], [2, 1]);
     });
 
     it('say nothing of members that gave none', () => {
