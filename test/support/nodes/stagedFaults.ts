@@ -11,10 +11,14 @@ export const whileDown = (commands: string) =>
 export const corruptDatabase = whileDown(
   'dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc',
 );
-/** A member maps its database into memory, so it serves the changed value at once. */
-export const changeValue = `${etcdctl} put /changed MARKED-VALUE; until grep -qa MARKED-VALUE /var/lib/etcd/member/snap/db; do sleep 0.2; done
+/**
+ * A member maps its database into memory, so it serves the changed value at once. The later writes fill its page, which would otherwise
+ * move with each commit.
+ */
+export const changeValue = `${etcdctl} put /changed MARKED-VALUE; for count in $(seq 9); do ${etcdctl} put /later $(printf %05000d 0); done; sleep 1
   for offset in $(grep -boa MARKED-VALUE /var/lib/etcd/member/snap/db | cut -d: -f1); do
-    printf X | dd of=/var/lib/etcd/member/snap/db bs=1 seek=$offset conv=notrunc; done`;
+    printf X | dd of=/var/lib/etcd/member/snap/db bs=1 seek=$offset conv=notrunc; done
+  ${etcdctl} get /changed | grep XARKED`;
 export const fillQuota = (client: string) =>
   `until ${client} put /a 1; do sleep 1; done; while head -c 500000 /dev/zero | tr '\\0' a | ${client} put /filler; do :; done`;
 
