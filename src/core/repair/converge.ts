@@ -11,7 +11,7 @@ import {
   type RepairCourse,
 } from './nextAction';
 import type { ObservedCluster } from './observedCluster';
-import type { RepairRefusal } from './refusal';
+import type { RepairRefusal } from './repairRefusal';
 
 /** What the loop needs from its surroundings. `Seen` is an observation with whatever `carryOut` requires. */
 export interface RepairWorld<Seen extends { readonly cluster: ObservedCluster }, Stop> {

@@ -12,7 +12,7 @@ import { blanks, type NodeSetup } from '../nodes/nodeSetup';
 import { stoppedApiServer } from './abandonRepair';
 import { lockFile, type NodeShell, type ScriptResult } from './nodeShell';
 import { isPlainValue } from './observedCluster';
-import type { Doubt } from './refusal';
+import type { Doubt } from './repairRefusal';
 
 export interface Machine extends Partial<KubernetesFacts> {
   /** Only from files that root owns, and never from a log or a process. */

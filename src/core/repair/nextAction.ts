@@ -13,9 +13,9 @@ import {
   type ObservedCluster,
   type ObservedMember,
 } from './observedCluster';
-import { type RepairRefusal, refuse } from './refusal';
 import { type EarlierRepair, isOpen } from './repairJournal';
 import type { KeptState, RepairKind } from './repairPlan';
+import { type RepairRefusal, refuse } from './repairRefusal';
 
 /** What only a person can decide. Words name members as `findNamed` reads them; one that names none is ignored. */
 export interface Decisions {

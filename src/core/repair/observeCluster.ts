@@ -16,8 +16,8 @@ import type { CertificateRole } from '../nodes/nodeStep';
 import { addressOf, hostOf } from '../nodes/urlParts';
 import type { Machine } from './machine';
 import type { ObservedCluster, ObservedMember, ObservedNode } from './observedCluster';
-import { type RepairRefusal, refuse } from './refusal';
 import { type EarlierRepair, findEarlierRepair, parseJournal, type RepairJournal } from './repairJournal';
+import { type RepairRefusal, refuse } from './repairRefusal';
 
 const listHosts = (machines: readonly Machine[]) => machines.map(({ node }) => node.host);
 

@@ -4,8 +4,8 @@ import type { MemberState } from '../health/members/memberState';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
 import { hostOf } from '../nodes/urlParts';
-import type { Doubt, RepairRefusal } from './refusal';
 import type { EarlierRepair } from './repairJournal';
+import type { Doubt, RepairRefusal } from './repairRefusal';
 
 export interface ObservedCluster {
   /** Those that are listed, and those whose nodes were named. Without an answer, logs and settings say who they are. */

@@ -18,8 +18,8 @@ import {
   type ObservedCluster,
   type ObservedMember,
 } from './observedCluster';
-import { type RepairRefusal, refuse } from './refusal';
 import type { KeptState, RepairPlan } from './repairPlan';
+import { type RepairRefusal, refuse } from './repairRefusal';
 
 /** A snapshot on the user's machine that was written for a repair, with a raised revision. */
 export interface PreparedData extends Pick<Restore, 'file' | 'needs' | 'minRevision'> {

@@ -12,9 +12,9 @@ import {
 } from '../../../core/repair/abandonRepair';
 import type { NodeShell } from '../../../core/repair/nodeShell';
 import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
-import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
 import { isOpen } from '../../../core/repair/repairJournal';
 import { listNodes } from '../../../core/repair/repairPlan';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
 import { withLocks } from '../../../core/repair/runRepair';
 import { shortened } from '../../../report/messageText';
 import type { LongOutcome } from '../../longChange';

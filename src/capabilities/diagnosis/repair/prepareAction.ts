@@ -14,8 +14,8 @@ import {
   type ObservedCluster,
 } from '../../../core/repair/observedCluster';
 import { addUnseenMembers, planAction, planNewCluster } from '../../../core/repair/planRepair';
-import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
 import { canCarryOut } from '../../../core/repair/repairJournal';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
 import {
   beginRun,
   continueRun,

@@ -14,7 +14,7 @@ import { hasSurvivingFiles } from '../../../core/repair/nextAction';
 import { findApiServers } from '../../../core/repair/observeCluster';
 import { hasState, isOnNode, listHosts, type ObservedMember } from '../../../core/repair/observedCluster';
 import type { PreparedData } from '../../../core/repair/planRepair';
-import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
 import { isCertain, type RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import type { ReportFinding } from '../../../report/reportView';

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
 import { listIncomparable } from '../../../core/diagnosis/membership';
 import { planCourse, predictEffect } from '../../../core/repair/nextAction';
-import { type RepairRefusal, refuse } from '../../../core/repair/refusal';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
 import { continueRun, type RepairRun, selectSteps } from '../../../core/repair/runRepair';
 import type { ReportView } from '../../../report/reportView';
 import { type Capability, field, inputOf } from '../../capability';

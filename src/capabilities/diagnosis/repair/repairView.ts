@@ -16,8 +16,8 @@ import {
   listHosts,
   type ObservedCluster,
 } from '../../../core/repair/observedCluster';
-import type { RepairRefusal } from '../../../core/repair/refusal';
 import type { RepairPlan } from '../../../core/repair/repairPlan';
+import type { RepairRefusal } from '../../../core/repair/repairRefusal';
 import type { PlannedStep, RepairRun } from '../../../core/repair/runRepair';
 import { buildTable } from '../../../report/buildTable';
 import type { Button, PlainButton } from '../../../report/buttons';
@@ -38,9 +38,9 @@ import { listSides, writeComparison } from '../competingData';
 import { describeCause, describeSymptom, diagnosisView } from '../diagnosisView';
 import { namesOfMembers } from '../remedies';
 import type { RepairProposal } from './carryOutRepair';
+import { describeRefusal } from './describeRefusal';
 import type { PreparedAction } from './prepareAction';
 import { describeAction, listNames, type RepairRequest, writeRepairCommand } from './repairCommand';
-import { describeRefusal } from './repairRefusals';
 import type { Survey } from './surveyNodes';
 
 /** The lines of a failed step that are shown. */

@@ -3,7 +3,7 @@ import { shellWord } from '../../../core/base/shellWord';
 import { stoppedManifests } from '../../../core/nodes/drivers/controlPlaneSteps';
 import { startApiServer } from '../../../core/repair/abandonRepair';
 import { hasState, labelPeer } from '../../../core/repair/observedCluster';
-import type { RepairRefusal } from '../../../core/repair/refusal';
+import type { RepairRefusal } from '../../../core/repair/repairRefusal';
 import { bytesText, shortened } from '../../../report/messageText';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
 import { adviseOnCompetingData } from '../competingData';
