@@ -13,8 +13,8 @@ import { assumeSetup } from '../../src/core/nodes/distributions';
 import type { NodeStep } from '../../src/core/nodes/nodeStep';
 import type { NodeShell } from '../../src/core/repair/nodeShell';
 import type { ObservedCluster, ObservedMember } from '../../src/core/repair/observedCluster';
-import { refuse } from '../../src/core/repair/refusal';
 import { findEarlierRepair, journalFile, type RepairJournal } from '../../src/core/repair/repairJournal';
+import { refuse } from '../../src/core/repair/repairRefusal';
 import { type RepairFailure, type RepairRun, runRepair } from '../../src/core/repair/runRepair';
 
 /** `changed` has a different value, `restored` a separate history, and `founded` an empty cluster. */

@@ -35,7 +35,7 @@ describe('the advice of a health check', () => {
     for (const facts of [withHashes(1, 2, 3), withHashes(1, 2), twoOfFive]) {
       assert.match(
         textOf(facts),
-        /No majority of the members is known to agree.*restore all members from one snapshot/,
+        /No majority of the members is known to agree.*restore all members from the right one/,
       );
       assert.doesNotMatch(textOf(facts), /--replace/);
     }

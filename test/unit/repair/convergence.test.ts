@@ -14,8 +14,8 @@ import {
 } from '../../../src/core/repair/nextAction';
 import type { ObservedCluster } from '../../../src/core/repair/observedCluster';
 import { planAction, planNewCluster } from '../../../src/core/repair/planRepair';
-import type { RepairRefusal } from '../../../src/core/repair/refusal';
 import { isOpen } from '../../../src/core/repair/repairJournal';
+import type { RepairRefusal } from '../../../src/core/repair/repairRefusal';
 import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
 import { type Fault, faults, ModelCluster } from '../../support/modelCluster';
 import { seededRandom } from '../../support/seededRandom';

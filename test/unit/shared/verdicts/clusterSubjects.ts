@@ -127,7 +127,6 @@ export const dashboard: Subject = {
     'the metrics cannot be read': 'It says who is reachable.',
     'the data of the members was not compared': 'It says who is reachable.',
     'the certificates are unknown': 'It says who is reachable.',
-    'a learner': 'It counts voting members.',
   },
   verdictOf: async (situation, missing) => {
     const context = { ...wording, language: 'en', now: takenAt, thresholds: defaultThresholds };
