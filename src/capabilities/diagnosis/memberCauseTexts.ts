@@ -66,7 +66,11 @@ function describeDifferentData({ cluster, node, members, names }: Words): CauseT
         const steps = distributionOf(located.node).planRejoin({ ...located, membership: 'listed' });
         return isAlarmed ? [...steps, ...stepsOn(located.node, 'disarmAlarms')] : steps;
       }),
-      danger: isAlarmed ? danger : othersAreNewer(),
+      danger: isAlarmed
+        ? danger
+        : l10n.t(
+            'Do not restore a backup, and do not use --force-new-cluster: the other members agree, and still serve.',
+          ),
       plan: 'members',
     };
   }
