@@ -54,7 +54,7 @@ const learner = memberFacts(4n, {
   isLearner: true,
   role: 'learner',
   status: statusFacts(4n, { isLearner: true }),
-  linearizableRead: notAsked,
+  linearizableRead: { problem: { code: 'call.unsupported', facts: {} } },
 });
 
 /** What nobody can see, and who does not answer. */
@@ -127,6 +127,7 @@ export const dashboard: Subject = {
     'the metrics cannot be read': 'It says who is reachable.',
     'the data of the members was not compared': 'It says who is reachable.',
     'the certificates are unknown': 'It says who is reachable.',
+    'a learner': 'It counts voting members.',
   },
   verdictOf: async (situation, missing) => {
     const context = { ...wording, language: 'en', now: takenAt, thresholds: defaultThresholds };
