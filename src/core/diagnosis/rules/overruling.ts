@@ -45,6 +45,13 @@ function hasOnlySmallDatabases({ members }: Cluster): boolean {
   return nodes.length > 0 && nodes.every(isSmall);
 }
 
+/** Returns true if a line about a refused client has the address of a node whose certificates were checked. */
+function isFromProbedNode({ members }: Cluster, text: string): boolean {
+  const addresses = members.flatMap(({ node }) => node?.addresses ?? []);
+  const isCaller = (address: string) => text.includes(`=${address}:`) || text.includes(`=[${address}]:`);
+  return /127\.0\.0\.1|\[::1\]/.test(text) || addresses.some(isCaller);
+}
+
 /** Returns true if a log says that data is corrupted, but other data has taken its place, and etcd has not been started with that. */
 function isAboutFormerData({ id, members, evidence }: Finding): boolean {
   const loggedAt = Math.max(0, ...evidence.map(({ time }) => time));
@@ -72,7 +79,7 @@ export function checkAgainstAnswers(cluster: Cluster, finding: Finding): Finding
     case 'certificate':
       // A machine that was not probed can have a client with a bad certificate.
       return unless(
-        (finding.subject !== 'client' || finding.evidence.every(({ text }) => /127\.0\.0\.1|\[::1\]/.test(text))) &&
+        (finding.subject !== 'client' || finding.evidence.every(({ text }) => isFromProbedNode(cluster, text))) &&
           voters.every(member => member.node && isProvenHealthy(cluster, member)),
       );
     case 'learner':
