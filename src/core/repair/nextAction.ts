@@ -357,9 +357,15 @@ function asServing(member: ObservedMember): ObservedMember {
 
 /** The members that run serve again if they are a majority. */
 function predictRenewal(cluster: ObservedCluster): ObservedCluster {
-  const canServe = (member: ObservedMember) =>
-    hasState(member, 'serving') ||
-    (member.node?.hasObstacle === false && hasState(member, 'cutOff', 'silent', 'notAsked'));
+  const canServe = (member: ObservedMember) => {
+    const { node } = member;
+    if (!node || node.hasObstacle) {
+      return hasState(member, 'serving');
+    }
+    // An etcd with such certificates is often between two starts, and the renewal restarts its kubelet.
+    const isRestarting = hasState(member, 'stopped') && node.certificates !== undefined && !node.isParked;
+    return isRestarting || hasState(member, 'serving', 'cutOff', 'silent', 'notAsked');
+  };
   const hasQuorum = isMajority(cluster, cluster.members.filter(canServe));
   const members = cluster.members.map(member => {
     const renewed = { ...member, node: member.node && { ...member.node, certificates: undefined } };
