@@ -206,7 +206,9 @@ export const damagedDirectory: Rule = ({ members, files, runStates }, earlier) =
 const maxShortRun = 15 * minute;
 
 /** Returns the last runs of a member that have ended in the same way, if that still continues. */
-function loopOf({ runs }: Member, hasEnded: (run: Run, isLast: boolean) => boolean): readonly Run[] {
+function loopOf({ runs: all, node }: Member, hasEnded: (run: Run, isLast: boolean) => boolean): readonly Run[] {
+  // A repair stops a member too, and what has ended with the former data is over.
+  const runs = all.filter(({ to }) => to === 0 || to >= (node?.replacedAt ?? 0));
   const last = runs.at(-1);
   const ended = last && !hasEnded(last, true) ? runs.slice(0, -1) : runs;
   const start = ended.findLastIndex(
