@@ -51,12 +51,12 @@ describe('etcdscope repair on real nodes', function () {
     assert.match(output, expected);
   }
 
-  /** Kills a repair when a step begins. */
-  async function interrupt(args: string, step: string): Promise<void> {
+  /** Kills a repair when a step has begun. @param condition A command on the desk that must also succeed. */
+  async function interrupt(args: string, step: string, condition = 'true'): Promise<void> {
     await nodes.on(
       'desk',
       `: >/tmp/output; etcdscope repair ${args} &>>/tmp/output &
-      until grep -q 'Step .*${step}' /tmp/output; do kill -0 $! || { cat /tmp/output; exit 1; }; sleep 0.1; done; kill -9 $!`,
+      until grep -q 'Step .*${step}' /tmp/output && ${condition}; do kill -0 $! || { cat /tmp/output; exit 1; }; sleep 0.1; done; kill -9 $!`,
     );
   }
 
@@ -162,7 +162,7 @@ describe('etcdscope repair on real nodes', function () {
     await repair(`${allHosts} --yes`, /Repaired.*exit 0$/s);
     await expectValue('later');
     const restore = `${allHosts} --from /share/unit.db --yes --confirm cp1`;
-    await interrupt(restore, 'Stop etcd');
+    await interrupt(restore, 'Stop etcd', '! ssh cp1 systemctl is-active etcd');
     await onAll(startUnit);
     await nodes.on('cp1', 'until /share/etcdctl put /key served; do sleep 1; done');
     await nodes.on('cp3', 'systemctl stop etcd');
