@@ -35,7 +35,7 @@ function stateText({ answer, node, silence }: Member, state: MemberState | undef
   if (!answer && !node && silence) {
     return l10n.t('machine unreachable');
   }
-  if (node?.isRunning && node.isComplete && (state?.kind === 'silent' || state?.kind === 'notAsked')) {
+  if (node?.isRunning && (state?.kind === 'silent' || state?.kind === 'notAsked')) {
     return l10n.t('running, no answer');
   }
   // All members report each alarm. CORRUPT is about one of them, whose state shows it.
