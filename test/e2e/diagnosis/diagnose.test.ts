@@ -80,6 +80,7 @@ describe('a diagnosis of a cluster that does not answer', () => {
       await runCommand(page, 'etcd: Diagnose…');
       await pick(page, 'Through ssh…');
       await enterText(page, 'node');
+      await panel().getByText('The Steps by Hand').click();
       await node.shell(await panel().locator('code', { hasText: 'systemctl' }).innerText());
       await cluster.untilHealthy(1);
     } finally {
