@@ -4,6 +4,7 @@
  */
 
 import { EtcdscopeError } from '../../src/core/base/errors';
+import type { HashFacts } from '../../src/core/health/healthFacts';
 import {
   decideMemberState,
   findDivergedMembers,
@@ -136,7 +137,7 @@ export class ModelCluster {
     const compared = known
       .filter(member => this.serves(member))
       .map(member => {
-        const hash = { hash: Number(member.data === 'good'), compactRevision: 0n };
+        const hash = hashData(member);
         return [
           member,
           { hash, isBehind: undefined, isAccused: false, isLearner: member.listing === 'learner' },
@@ -201,6 +202,7 @@ export class ModelCluster {
       id: hasList && listing !== 'unlisted' ? name.slice(1) : undefined,
       clientUrl: clientUrlOf(name),
       answersFor: this.answers(member) ? 'c' : undefined,
+      hash: this.serves(member) ? hashData(member) : undefined,
       node: machine === 'on' ? node : undefined,
     };
   }
@@ -364,4 +366,8 @@ export class ModelCluster {
       Object.assign(own, { data: leader?.data, hasStarted: true });
     }
   }
+}
+
+function hashData({ data }: ModelMember): HashFacts {
+  return { hash: Number(data === 'good'), compactRevision: 0n };
 }

@@ -6,13 +6,6 @@ import { shellWord } from '../../core/base/shellWord';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import type { Member } from '../../core/diagnosis/knownMember';
 
-/** Returns true if the members other than some are a majority. Without any answer, those whose logs report no difference count. */
-export function areOutvoted({ voters, members, main }: Cluster, diverged: readonly Member[]): boolean {
-  const all = voters ?? members;
-  const agreeing = all.filter(voter => !diverged.includes(voter) && (!main || voter.answer));
-  return agreeing.length * 2 > all.length;
-}
-
 /** Returns the members that answer, grouped by their data. */
 export function listSides({ members }: Cluster): readonly (readonly Member[])[] {
   const identify = ({ answer }: Member) => `${answer?.clusterId} ${answer?.members.length} ${answer?.hash?.hash}`;

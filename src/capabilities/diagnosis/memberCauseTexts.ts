@@ -6,6 +6,7 @@ import { currentRun } from '../../core/diagnosis/clusterPicture';
 import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { endOf } from '../../core/diagnosis/logs/run';
+import { areOutvoted } from '../../core/diagnosis/membership';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
 import { distributionOf } from '../../core/nodes/distributions';
 import { formatInitialCluster } from '../../core/nodes/nodeSetup';
@@ -15,7 +16,7 @@ import { shortened } from '../../report/messageText';
 import { comment } from '../../report/printSteps';
 import { forceNewClusterAdvice } from '../../report/quorumText';
 import type { CauseText, Words } from './causeText';
-import { adviseOnCompetingData, areOutvoted, writeComparison } from './competingData';
+import { adviseOnCompetingData, writeComparison } from './competingData';
 import {
   changeFlags,
   freeSpace,

@@ -1,7 +1,13 @@
 /** Who belongs to the cluster and who has its data, from comparing the answers and the nodes with each other. */
 
 import { groupBy } from '../base/collections';
-import { type ComparedData, type Divergence, findDivergedMembers } from '../health/members/memberState';
+import {
+  type ComparedData,
+  type Divergence,
+  doesMajorityAgree,
+  findDivergedMembers,
+  isMajority,
+} from '../health/members/memberState';
 import type { Cluster } from './clusterPicture';
 import { initialClusterOf, type Member, peerUrlOf } from './knownMember';
 import { isEmptyMember, type LiveAnswer } from './liveAnswer';
@@ -69,6 +75,20 @@ export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Diverge
   }
   const voters = list.members.filter(({ isLearner }) => !isLearner).length;
   return new Map([...findDivergedMembers(compared, voters), ...separate.map(member => [member, 'history'] as const)]);
+}
+
+/** Returns true if a majority agrees against some members. Without any answer, those whose logs report no difference count. */
+export function areOutvoted(cluster: Cluster, diverged: readonly Member[]): boolean {
+  const voters = cluster.voters ?? cluster.members;
+  const others = voters.filter(voter => !diverged.includes(voter));
+  if (!cluster.main) {
+    return isMajority(others.length, voters.length);
+  }
+  const found = findDifferentData(cluster);
+  // A member that exits at its start has reported a different hash in its log.
+  const divergences = diverged.map(member => found.get(member) ?? 'hash');
+  const answering = others.flatMap(({ answer }) => (answer ? [{ hash: answer.hash }] : []));
+  return doesMajorityAgree(answering, divergences, voters.length);
 }
 
 /** `--force-new-cluster` splits a cluster, and keeps its ID. */

@@ -1,6 +1,6 @@
 /** Decides the next safe action for an observed cluster, and predicts its effect. A plan is these two in a loop. Nothing here changes a node. */
 
-import { areMembersHealthy, type MemberState } from '../health/members/memberState';
+import { areMembersHealthy, doesMajorityAgree, isMajority, type MemberState } from '../health/members/memberState';
 import { addLogSpace } from '../nodes/drivers/commonDriver';
 import {
   findNamed,
@@ -133,9 +133,19 @@ function canBeGone(member: ObservedMember): boolean {
   return !member.node && !member.answersFor && !hasState(member, 'busy');
 }
 
-function isMajority({ members }: ObservedCluster, some: readonly ObservedMember[]): boolean {
-  const isVoter = ({ listing }: ObservedMember) => listing === 'voter';
-  return some.filter(isVoter).length * 2 > members.filter(isVoter).length;
+function haveQuorum({ members }: ObservedCluster, some: readonly ObservedMember[]): boolean {
+  return isMajority(some.filter(isVoter).length, members.filter(isVoter).length);
+}
+
+function isVoter({ listing }: ObservedMember): boolean {
+  return listing === 'voter';
+}
+
+function areOutvoted({ members }: ObservedCluster): boolean {
+  const voters = members.filter(isVoter);
+  const serving = voters.filter(member => hasState(member, 'serving'));
+  const divergences = members.flatMap(({ state }) => (state.kind === 'diverged' ? [state.by] : []));
+  return doesMajorityAgree(serving, divergences, voters.length);
 }
 
 /** Freeing space consists of calls to etcd, so it does not matter what runs the members. */
@@ -191,7 +201,7 @@ function decideBesideQuorum(cluster: ObservedCluster, decisions: Decisions, gone
   // A compaction or a removal could destroy what shows which side is right, so this decision comes first.
   const undecided = diverged.filter(member => !isChosen(member));
   if (undecided.length > 0) {
-    const isClear = isMajority(cluster, serving) && undecided.every(({ listing }) => listing !== 'unlisted');
+    const isClear = areOutvoted(cluster) && undecided.every(({ listing }) => listing !== 'unlisted');
     return refuseFor(isClear ? 'decideReplacement' : 'competing', undecided);
   }
   const unfit = members.filter(member => isChosen(member) && hasState(member, 'stopped', 'silent', 'cutOff', 'busy'));
@@ -202,7 +212,7 @@ function decideBesideQuorum(cluster: ObservedCluster, decisions: Decisions, gone
     member => gone.includes(member) || (isChosen(member) && !member.node && hasState(member, 'reset', 'unstarted')),
   );
   const listed = members.filter(({ listing }) => listing !== 'unlisted');
-  if (removed.length > 0 && isMajority(cluster, serving)) {
+  if (removed.length > 0 && haveQuorum(cluster, serving)) {
     return serving.some(isOnNode) ? { kind: 'remove', targets: [], gone: removed } : refuseFor('needsHost', serving);
   }
   if (alarms.includes('NOSPACE') && !alarms.includes('CORRUPT') && diverged.length === 0) {
@@ -226,7 +236,7 @@ function decideReplacement(
   targets: readonly ObservedMember[],
   others: readonly ObservedMember[],
 ): NextStep {
-  if (!isMajority(cluster, others)) {
+  if (!haveQuorum(cluster, others)) {
     return refuseFor('competing', targets);
   }
   const unfit = checkTargets(targets);
@@ -290,7 +300,7 @@ function decideWithoutQuorum(cluster: ObservedCluster, gone: readonly ObservedMe
     return refuseFor('competing', diverged);
   }
   const intact = remaining.filter(hasIntactData);
-  if (isMajority(cluster, intact)) {
+  if (haveQuorum(cluster, intact)) {
     return refuseFor(intact.some(({ node }) => node?.hasObstacle) ? 'byHand' : 'majorityIntact', intact);
   }
   const next = decideNewCluster(cluster, 'survivors', gone);
@@ -366,7 +376,7 @@ function predictRenewal(cluster: ObservedCluster): ObservedCluster {
     const isRestarting = hasState(member, 'stopped') && node.certificates !== undefined && !node.isParked;
     return isRestarting || hasState(member, 'serving', 'cutOff', 'silent', 'notAsked');
   };
-  const hasQuorum = isMajority(cluster, cluster.members.filter(canServe));
+  const hasQuorum = haveQuorum(cluster, cluster.members.filter(canServe));
   const members = cluster.members.map(member => {
     const renewed = { ...member, node: member.node && { ...member.node, certificates: undefined } };
     return hasQuorum && canServe(member) && member.listing === 'voter' ? asServing(renewed) : renewed;

@@ -55,6 +55,7 @@ export function observeCluster(
       id: row?.id,
       clientUrl: row?.clientUrl || (machine && findClientUrl(machine)),
       answersFor: member.answer?.clusterId,
+      hash: member.answer?.hash,
       node: machine && {
         ...observeNode(machine),
         // The errors about certificates in the logs of all members can follow from those that are renewed.

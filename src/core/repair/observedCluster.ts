@@ -1,5 +1,6 @@
 /** A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be predicted. */
 
+import type { HashFacts } from '../health/healthFacts';
 import type { MemberState } from '../health/members/memberState';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
@@ -38,6 +39,8 @@ export interface ObservedMember extends Peer {
   readonly clientUrl: string | undefined;
   /** The ID of the cluster for which it answers; undefined if it does not answer. */
   readonly answersFor: string | undefined;
+  /** Set if its data was compared with that of other members. */
+  readonly hash: HashFacts | undefined;
   /** Undefined unless its machine was named, and is set up for it. */
   readonly node: ObservedNode | undefined;
 }

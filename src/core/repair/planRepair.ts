@@ -201,7 +201,7 @@ export function addUnseenMembers(
   for (const { name, peerUrl } of [...stored, ...configured]) {
     const isKnown = (other: Peer) => isSamePeer(other, { name, peerUrl }) || (name !== '' && other.name === name);
     if (![...cluster.members, ...unseen].some(isKnown)) {
-      const unknown = { id: undefined, clientUrl: undefined, answersFor: undefined, node: undefined };
+      const unknown = { id: undefined, clientUrl: undefined, answersFor: undefined, hash: undefined, node: undefined };
       unseen.push({ name, peerUrl, state: { kind: 'notAsked' }, listing: 'voter', ...unknown });
     }
   }

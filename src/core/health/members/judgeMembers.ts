@@ -5,6 +5,7 @@ import {
   areMembersHealthy,
   type ComparedData,
   decideMemberState,
+  doesMajorityAgree,
   findDivergedMembers,
   type MemberObservation,
   type MemberState,
@@ -93,11 +94,10 @@ export function isConnectedToPeers({ id }: MemberFacts, all: readonly MemberFact
  */
 export function findOutvoted(facts: Facts): readonly MemberFacts[] {
   const diverged = findDiverged(facts);
-  const needsHash = [...diverged.values()].includes('hash');
-  const agreeing = facts.members.filter(
-    member => !diverged.has(member) && !member.isLearner && (needsHash ? member.hash?.value : member.status.value),
-  );
-  return agreeing.length * 2 > countVoters(facts) ? [...diverged.keys()] : [];
+  const others = facts.members
+    .filter(member => !diverged.has(member) && !member.isLearner && member.status.value)
+    .map(({ hash }) => ({ hash: hash?.value }));
+  return doesMajorityAgree(others, [...diverged.values()], countVoters(facts)) ? [...diverged.keys()] : [];
 }
 
 /** Returns the members that cannot reach the majority that others have. What else they report follows from that. */

@@ -88,6 +88,10 @@ export function areMembersHealthy(states: readonly MemberState[], alarms: readon
   return states.length > 0 && states.every(({ kind }) => kind === 'serving') && alarms.length === 0;
 }
 
+export function isMajority(votes: number, voters: number): boolean {
+  return votes * 2 > voters;
+}
+
 /** What one member has reported when all were compared. */
 export interface ComparedData {
   readonly hash: HashFacts | undefined;
@@ -109,9 +113,9 @@ export function findDivergedMembers<Member>(
 ): ReadonlyMap<Member, Divergence> {
   const all = [...compared].map(([member, data]) => ({ member, ...data }));
   const diverged = new Map<Member, Divergence>();
-  const isMajority = (group: typeof all) => group.filter(({ isLearner }) => !isLearner).length * 2 > voters;
+  const countVotes = (group: typeof all) => group.filter(({ isLearner }) => !isLearner).length;
   const addMinority = (groups: readonly (typeof all)[], by: Divergence) => {
-    const minority = groups.length > 1 ? groups.filter(group => !isMajority(group)) : [];
+    const minority = groups.length > 1 ? groups.filter(group => !isMajority(countVotes(group), voters)) : [];
     for (const { member } of minority.flat()) {
       diverged.set(member, by);
     }
@@ -132,4 +136,24 @@ export function findDivergedMembers<Member>(
     }
   }
   return diverged;
+}
+
+/**
+ * Returns true if a majority agrees against the members with different data, so that those can be replaced.
+ * @param others The voting members that answer, and that have not diverged.
+ * @param divergences What shows the difference of each member that has diverged.
+ * @param voters The number of voting members, also those that have not answered.
+ */
+export function doesMajorityAgree(
+  others: readonly Pick<ComparedData, 'hash'>[],
+  divergences: readonly Divergence[],
+  voters: number,
+): boolean {
+  if (!divergences.includes('hash')) {
+    return isMajority(others.length, voters);
+  }
+  // A member without a comparable hash can be on either side.
+  const hashes = others.flatMap(({ hash }) => hash ?? []);
+  const sides = groupBy(hashes, ({ hash, compactRevision }) => `${hash} ${compactRevision}`);
+  return [...sides.values()].some(side => isMajority(side.length, voters));
 }
