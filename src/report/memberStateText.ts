@@ -90,5 +90,5 @@ function describeTolerance(tolerance: number): string {
 
 /** Returns what to do about a member that is defragmenting. */
 export function adviseOnDefragmenting(): string {
-  return l10n.t('It serves nothing until it has finished. Wait for it. A restart only makes that take longer.');
+  return l10n.t('It serves nothing until it has finished. Wait for it.');
 }

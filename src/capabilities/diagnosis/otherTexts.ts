@@ -65,7 +65,7 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
   }),
   defragmenting: ({ names }) => ({
     title: l10n.t('{0} is defragmenting its database, and serves nothing until it has finished', names),
-    advice: l10n.t('Wait for it. A restart only makes that take longer.'),
+    advice: l10n.t('Wait for it.'),
   }),
   'peer-port-closed': ({ names }) => ({
     title: l10n.t('{0} runs, but refuses the connections of the other members', names),

@@ -267,7 +267,7 @@ export function storeTexts(): ErrorTexts<
       sentence: ({ cluster, fact }) => {
         if (fact('isDefragmenting')) {
           return l10n.t(
-            '{cluster} is defragmenting its database, and serves nothing until it has finished. Wait for it. A restart only makes that take longer.',
+            '{cluster} is defragmenting its database, and serves nothing until it has finished. Wait for it.',
             { cluster },
           );
         }
