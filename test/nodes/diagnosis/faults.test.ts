@@ -69,6 +69,12 @@ describe('the diagnosis of real nodes', () => {
       await nodes.on('cp1', corruptDatabase);
       assert.doesNotMatch(await expectCauses('', 'db-damaged cp1', 'cp1'), /Running, with a leader/);
       await expectCauses('--ssh cp1', 'db-damaged cp1');
+      // The log still names the corrupted file, although other data has taken its place.
+      await nodes.on(
+        'cp1',
+        `systemctl stop kubelet; ${killEtcd}; sleep 2; rm -r /var/lib/etcd; /share/etcdutl snapshot restore /root/b.db --data-dir /var/lib/etcd`,
+      );
+      await expectCauses('--ssh cp1', 'service-stopped cp1');
     });
 
     it('names a misspelled flag, its copy in a .bak, a wrong indentation and a missing manifest', async () => {
