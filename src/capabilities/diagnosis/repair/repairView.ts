@@ -280,8 +280,10 @@ function listSilenced({ gone, guards }: RepairPlan): RepairPlan['gone'] {
 function listLosses({ survey, actions }: RepairProposal): readonly string[] {
   const lines = actions.flatMap(each => listLossesOf(survey, each));
   const warnings = actions.map(({ run }) => goneWarning(run.plan));
-  const losesNoWrite = !actions.some(({ run: { plan } }) => plan.kept || plan.discards?.length);
-  return [losesNoWrite && l10n.t('No write is lost.'), ...lines, ...warnings].flatMap(line => line || []);
+  const losesNothing = !actions.some(
+    ({ run: { plan } }) => plan.kind === 'space' || plan.kept || plan.discards?.length,
+  );
+  return [losesNothing && l10n.t('No write is lost.'), ...lines, ...warnings].flatMap(line => line || []);
 }
 
 function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAsked = [] }: PreparedAction): Lines {
