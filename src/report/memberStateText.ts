@@ -49,6 +49,13 @@ export function describeOutvoted(names: readonly string[]): string {
     : l10n.t('{0} have different data than the other members', listNames(names));
 }
 
+/** Returns the alarm with the members that a majority has outvoted, if any, without a period. */
+export function describeCorruptAlarm(outvoted: readonly string[]): string {
+  return outvoted.length > 0
+    ? l10n.t('CORRUPT alarm: {0}', describeOutvoted(outvoted))
+    : l10n.t('CORRUPT alarm: the members disagree about the data');
+}
+
 /** Returns which members serve nothing, and how many more can fail, without a period. */
 export function describeUnavailable({ members, tolerance }: Unavailability): string {
   const parts = [...groupBy(members, ({ reason }) => reason)].map(([reason, group]) =>

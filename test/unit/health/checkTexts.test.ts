@@ -133,6 +133,7 @@ describe('the texts of the health checks', () => {
     assert.match(viewOf()?.advice.text ?? '', /^If the corrupted member has been replaced, run `etcdctl alarm disarm`/);
     const different = memberFacts(2n, { hash: { value: { hash: 54321, compactRevision: 1000n } } });
     assert.equal(viewOf(different)?.found, 'CORRUPT alarm: member2 has different data than the other members');
+    assert.match(viewOf(different)?.advice.text ?? '', /Repair disarms the alarm/);
     assert.match(
       viewOf(memberFacts(2n, { hash: { problem: timeout } }))?.found ?? '',
       /the members disagree about the data/,

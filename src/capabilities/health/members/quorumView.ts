@@ -14,7 +14,12 @@ import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { proxyReadsText } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
-import { adviseOnDefragmenting, describeOutvoted, describeUnavailable } from '../../../report/memberStateText';
+import {
+  adviseOnDefragmenting,
+  describeCorruptAlarm,
+  describeOutvoted,
+  describeUnavailable,
+} from '../../../report/memberStateText';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
 import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
@@ -177,10 +182,7 @@ function alarmHeadline(facts: ClusterFacts): Headline | undefined {
     const outvoted = findOutvoted(facts).map(memberName);
     return {
       level: 'bad',
-      sentence:
-        outvoted.length > 0
-          ? `${l10n.t('CORRUPT alarm: {0}', describeOutvoted(outvoted))}.`
-          : l10n.t('CORRUPT alarm: the members disagree about the data.'),
+      sentence: `${describeCorruptAlarm(outvoted)}.`,
       ...(outvoted.length > 0 && { remedy: 'diagnose' }),
       detail: l10n.t(
         'The whole cluster refuses writes, and reads may be wrong. Run {0} for the repair steps.',

@@ -3,16 +3,18 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
-import { findUnavailable, judgeMembers } from '../../../core/health/members/judgeMembers';
+import { findOutvoted, findUnavailable, judgeMembers } from '../../../core/health/members/judgeMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { MemberState } from '../../../core/health/members/memberState';
 import { hasAlarm } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
+import { describeCorruptAlarm } from '../../../report/memberStateText';
 import { bytesText, millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
+import { memberName } from '../members/memberFacts';
 import { describeMembers, proxyView, quorumLevel } from '../members/quorumView';
 
 export interface JudgedTile extends ReportTile {
@@ -68,7 +70,7 @@ export function membersTile(
   const isCorrupt = hasAlarm(facts, 'CORRUPT');
   const isMissing = reachable + notAsked < voters || findUnavailable(facts) !== undefined;
   const sentence = isCorrupt
-    ? l10n.t('CORRUPT alarm: the members disagree about the data')
+    ? describeCorruptAlarm(findOutvoted(facts).map(memberName))
     : describeMembers(facts, quorum);
   const isFine = isProven && !isMissing && !isCorrupt;
   const reads = members.flatMap(({ linearizableRead }) => linearizableRead.value ?? []);

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { isPrerelease } from '../../../../core/health/checks/advisories';
-import { describeOutvoted } from '../../../../report/memberStateText';
+import { describeCorruptAlarm, describeOutvoted } from '../../../../report/memberStateText';
 import { nameText, numberText } from '../../../../report/messageText';
 import type { Advice, CheckTexts, Cluster } from './checkText';
 
@@ -13,15 +13,13 @@ export function consistencyTexts() {
         if (raised === 0) {
           return l10n.t('No CORRUPT alarm is active');
         }
-        if (outvoted) {
-          return l10n.t('CORRUPT alarm: {0}', describeOutvoted(outvoted));
+        if (outvoted || equalAt === undefined) {
+          return describeCorruptAlarm(outvoted ?? []);
         }
-        return equalAt === undefined
-          ? l10n.t('CORRUPT alarm: the members disagree about the data')
-          : l10n.t(
-              'The CORRUPT alarm is active, although all members now hold equal data at revision {revision}: the cluster rejects writes until the alarm is disarmed',
-              { revision: equalAt },
-            );
+        return l10n.t(
+          'The CORRUPT alarm is active, although all members now hold equal data at revision {revision}: the cluster rejects writes until the alarm is disarmed',
+          { revision: equalAt },
+        );
       },
       why: l10n.t(
         'etcd found that its members store different data. The whole cluster refuses writes until the alarm is disarmed, and what a client reads depends on the member that answers.',
@@ -38,11 +36,11 @@ export function consistencyTexts() {
           };
         }
         const { text, commands = [], remedies } = adviseOnDifferentData(cluster);
-        return {
-          text: `${text} ${l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.')}`,
-          commands: [...commands, list],
-          remedies,
-        };
+        const disarming =
+          cluster.outvoted.length > 0
+            ? l10n.t('Repair disarms the alarm when all members agree again. Until then, writes stay blocked.')
+            : l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.');
+        return { text: `${text} ${disarming}`, commands: [...commands, list], remedies };
       },
       usualRemedies: [],
       alerts: { critical: { outage: l10n.t('CORRUPT alarm') } },
