@@ -159,6 +159,11 @@ export function isExplained(causes: readonly Finding[], member?: Member): boolea
   return causes.some(({ id, members }) => !harmless.includes(id) && (!member || members.includes(member)));
 }
 
+/** Returns true for a cause that only makes a cluster slow. It is no reason for a repair. */
+export function isAboutSpeed({ id }: Finding): boolean {
+  return id === 'slow-disk' || id === 'expensive-reads';
+}
+
 /** The causes after which a member needs a new copy of the data. */
 export const lossesOfData: readonly CauseId[] = [
   'already-bootstrapped',

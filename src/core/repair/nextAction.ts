@@ -329,8 +329,13 @@ function decideNewCluster(
   const targets = members.filter(member => !gone.includes(member));
   const absent = targets.filter(canBeGone);
   if (absent.length > 0) {
-    const areEmpty = absent.every(member => hasState(member, 'reset'));
+    const areEmpty = absent.every(member => hasState(member, 'reset', 'unstarted'));
     return refuseFor(areEmpty ? 'decideRemoval' : 'unaccounted', absent);
+  }
+  // A restore waits for each member, with the API servers stopped.
+  const cutOff = targets.filter(member => hasState(member, 'cutOff'));
+  if (cutOff.length > 0 && members.some(member => hasState(member, 'serving'))) {
+    return refuseFor('noMajority', cutOff);
   }
   return checkTargets(targets) ?? { kind, targets, gone };
 }

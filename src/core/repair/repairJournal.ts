@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { count, list, oneOf, optional, record, text } from '../base/shape';
+import { count, flag, list, oneOf, optional, record, text } from '../base/shape';
 import { distributions } from '../nodes/distributions';
 import { nodeFolder } from '../nodes/drivers/driver';
 import { writeCommands } from '../nodes/nodeScript';
@@ -34,7 +34,7 @@ const planShape = record({
   targets: list(text(), maxSteps),
   discards: optional(list(text(), maxSteps)),
   gone: list(record({ name: text(), peerUrl: text() }), maxSteps),
-  kept: optional(record({ revision: count, time: count, keys: count })),
+  kept: optional(record({ revision: count, time: count, isTimeOfFile: optional(flag), keys: count })),
   seenRevision: optional(count),
   ...Object.fromEntries(planParts.map(part => [part, steps])),
 });

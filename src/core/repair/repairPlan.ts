@@ -11,6 +11,8 @@ export interface KeptState {
   readonly revision: number;
   /** Milliseconds since 1970, approximately. */
   readonly time: number;
+  /** True if that is only when its files were last written. A member without a quorum still writes to them. */
+  readonly isTimeOfFile?: boolean | undefined;
   readonly keys: number;
 }
 

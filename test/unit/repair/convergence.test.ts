@@ -266,6 +266,12 @@ describe('a repair, from any state and with an interruption after each step', ()
 
   it('ends with three healthy members, for a sample', () => tryAll(sample(3, 12))).timeout(120_000);
 
+  it('does not begin a restore that would wait for a member that is cut off', () => {
+    const cluster = new ModelCluster(['none', 'none', 'cutOff'], []).observe();
+    const { actions, end } = planCourse(cluster, { gone: [], replace: [], backup });
+    assert.deepEqual([actions, end], [[], { reason: 'noMajority', names: [cluster.members[2]?.name] }]);
+  });
+
   it('ends with three healthy members @slow', () => tryAll(combine(3))).timeout(900_000);
 
   it('ends with five healthy members, for a sample @slow', () => tryAll(sample(5, 100))).timeout(900_000);

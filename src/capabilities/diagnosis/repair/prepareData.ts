@@ -138,6 +138,7 @@ async function writeData(
       sources: names,
       isCertain: isCertain(account),
     });
+    const time = await findTime(survivingFiles, revision, signal);
     return (
       (await checkEncryptionKeys(session, apiServers, samples)) ?? {
         file,
@@ -146,7 +147,8 @@ async function writeData(
         kept: {
           revision: account.revision,
           keys: account.keys.total,
-          time: Math.round((await findTime(survivingFiles, revision, signal)) ?? fileTime),
+          time: Math.round(time ?? fileTime),
+          isTimeOfFile: time === undefined,
         },
         members: account.members.map(({ name = '', peerUrls: [peerUrl = ''] }) => ({ name, peerUrl })),
         findings: sections.flatMap(({ findings = [] }) => findings.map(withoutButtons)),

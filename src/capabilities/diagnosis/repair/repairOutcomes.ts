@@ -1,6 +1,8 @@
 /** How a repair has ended, in words. */
 
 import * as l10n from '@vscode/l10n';
+import { hasCode } from '../../../core/base/errors';
+import { isAboutSpeed } from '../../../core/diagnosis/finding';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { isAction } from '../../../core/repair/nextAction';
 import { labelPeer } from '../../../core/repair/observedCluster';
@@ -49,7 +51,7 @@ export function repairOutcome(result: RepairResult, proposal: RepairProposal, re
   }
   if ('error' in stop) {
     const sentence = l10n.t('The repair has stopped, and the state of the cluster is unknown.');
-    return rest(sentence, reasonText(stop.error), l10n.t('Run the same command again.'));
+    return rest(sentence, describeInterruption(stop.error), l10n.t('Run the same command again.'));
   }
   const { next } = stop;
   if (isAction(next)) {
@@ -71,7 +73,7 @@ export function repairOutcome(result: RepairResult, proposal: RepairProposal, re
 function judgeHealthy(result: RepairResult): ChangeOutcome {
   const { diagnosis, machines } = result.survey;
   const note = asNote(listAfterwards(result));
-  const [cause] = diagnosis.causes;
+  const cause = diagnosis.causes.find(each => !isAboutSpeed(each));
   if (cause) {
     const { title } = describeCause(diagnosis, cause);
     return { level: 'warning', sentence: l10n.t('All members serve, but a cause remains: {0}.', title), note };
@@ -131,7 +133,7 @@ export function failureOutcome({ run, failure: { index, output = '', error } }: 
     guards: run.isNew ? `${untouched} ${l10n.t('etcdscope diagnose shows what to do.')}` : halfway,
     reversible: halfway,
     final: l10n.t(
-      'The repair is not finished. Remove that reason, and run the same command again. To give it up, add --abandon.',
+      'The repair is not finished: data was changed, and members or API servers can be stopped. Run the same command again, once any reason above is removed. To give it up, add --abandon.',
     ),
     verification: l10n.t('All changes were made, but the cluster is not proven to work. Run etcdscope diagnose.'),
     undo: step.kind === 'requireUnused' ? l10n.t('Nothing was undone.') : l10n.t('Finish it with --undo.'),
@@ -139,6 +141,11 @@ export function failureOutcome({ run, failure: { index, output = '', error } }: 
   return {
     level: 'bad',
     sentence: l10n.t('Stopped at "{0}" on {1}.', describeNodeStep(step), shortened(step.node.host)),
-    note: asNote([...(error ? [reasonText(error)] : lastLines(output)), state]),
+    note: asNote([...(error ? [describeInterruption(error)] : lastLines(output)), state]),
   };
+}
+
+/** The usual sentence for a cancellation says that nothing was changed. */
+function describeInterruption(error: unknown): string {
+  return hasCode(error, 'cancelled') ? l10n.t('The run was canceled.') : reasonText(error);
 }

@@ -6,6 +6,7 @@ import { lossesOfData } from '../../../core/diagnosis/finding';
 import { areCompared } from '../../../core/diagnosis/membership';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { nodeFolder } from '../../../core/nodes/drivers/driver';
+import { addressOf } from '../../../core/nodes/urlParts';
 import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
 import {
   findNamed,
@@ -69,10 +70,15 @@ export function healthyView(
     ...listUnusedWords({ cluster }, request),
     l10n.t('Nothing was changed.'),
   ];
-  const warnings = diagnosis.symptoms.map(symptom => {
-    const { title, advice } = describeSymptom(diagnosis, symptom);
-    return `${title}. ${advice}`;
-  });
+  const warnings = [
+    ...diagnosis.causes.map(
+      cause => `${describeCause(diagnosis, cause).title}. ${l10n.t('etcdscope diagnose shows what to do.')}`,
+    ),
+    ...diagnosis.symptoms.map(symptom => {
+      const { title, advice } = describeSymptom(diagnosis, symptom);
+      return `${title}. ${advice}`;
+    }),
+  ];
   return {
     verdict: {
       level: warnings.length > 0 ? 'warning' : 'information',
@@ -223,7 +229,8 @@ export function describeProposal(proposal: RepairProposal, request: RepairReques
   const remaining = [
     end !== 'healthy' && summarizeRefusal(survey, end, request),
     ...actions.map(({ action }) => quotaWarning(action)),
-    ...listUnusedWords(survey, request),
+    // An interrupted repair can have removed the member already.
+    ...(actions[0]?.action.continues ? [] : listUnusedWords(survey, request)),
   ];
   const freeing = actions.flatMap(each => each.freeing?.consequences ?? []);
   return {
@@ -261,7 +268,12 @@ function listFaults({ survey: { diagnosis }, actions }: RepairProposal): Lines {
   const silent = actions.flatMap(({ run: { plan }, notAsked = [] }) =>
     listSilenced(plan).filter(peer => !notAsked.includes(peer)),
   );
-  const causes = diagnosis.causes.filter(({ id }) => id !== 'peer-unreachable' || silent.length === 0);
+  // That a gone machine is unreachable is no news. One that the repair changes must be reached by the others.
+  const hosts = actions.flatMap(({ action }) => action.targets).map(({ peerUrl }) => addressOf(peerUrl));
+  const causes = diagnosis.causes.filter(
+    ({ id, subject = '' }) =>
+      id !== 'peer-unreachable' || silent.length === 0 || subject.split(', ').some(address => hosts.includes(address)),
+  );
   return [
     unexplained.length > 0 &&
       l10n.t('The data directory of {0} is empty or corrupted', listNames([...new Set(listHosts(unexplained))])),
@@ -296,7 +308,9 @@ function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAske
   }
   const moment = kept && {
     revision: numberText(kept.revision),
-    time: utcTimeText(kept.time),
+    time: kept.isTimeOfFile
+      ? l10n.t('{0} or earlier', utcTimeText(kept.time))
+      : l10n.t('about {0}', utcTimeText(kept.time)),
     keys: keysText(kept.keys),
   };
   const isServing = !action.continues && cluster.members.some(member => hasState(member, 'serving'));
@@ -317,11 +331,11 @@ function listLossesOf({ cluster }: Survey, { action, run, data, repeats, notAske
       ),
     moment &&
       kind === 'restore' &&
-      l10n.t('All writes after revision {revision}, of about {time}. The backup has {keys}.', moment),
+      l10n.t('All writes after revision {revision}, of {time}. The backup has {keys}.', moment),
     moment &&
       kind === 'survivors' &&
       l10n.t(
-        'Writes after revision {revision}, of about {time}, if there were any. The databases and write-ahead logs have {keys} up to then.',
+        'Writes after revision {revision}, of {time}, if there were any. The databases and write-ahead logs have {keys} up to then.',
         moment,
       ),
     kind === 'restore' &&
