@@ -19,6 +19,9 @@ const maxBytes = 32 * 1024 * 1024;
 const maxKeys = 12_000;
 const everything = prefixRange(emptyBytes);
 
+/** No copy reaches it. It marks the request in the log of a slow member, so that a diagnosis does not blame a client for it. */
+export const limitOfCopy = 1_000_000_007;
+
 type Copy = Pick<RangeResult, 'keyValues' | 'revision'>;
 
 /**
@@ -37,7 +40,7 @@ export async function copyKeyspace(
 }
 
 async function readAtOnce(source: KeyspaceReader, options: CallOptions): Promise<Copy> {
-  const copy = await source.range({ ...everything, sharesMemory: true }, options);
+  const copy = await source.range({ ...everything, limit: limitOfCopy, sharesMemory: true }, options);
   checkOrder(copy.keyValues, everything);
   checkSameCount(copy, copy.keyValues.length);
   return copy;

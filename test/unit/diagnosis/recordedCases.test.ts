@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
+import { limitOfCopy } from '../../../src/core/keyspace/copiedKeyspace';
 import { makeCertificates } from '../../support/etcd/certificates';
 import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '../../support/troubleCases';
 
@@ -36,6 +37,11 @@ describe('the diagnosis of recorded cases', () => {
     );
     assert.match(await reportOf('case-44'), /✕ 127\.0\.15\.23 is down, .*\n +Running, with a leader: etcd-1/);
     assert.match(await reportOf('case-08'), /✕ Probably: The whole process of cp-2 pauses/);
+  });
+
+  it('blames no client for the copy that a health check reads', async () => {
+    const asCopy = (log: string) => log.replaceAll(/range_end:\S+ /g, `$&limit:${limitOfCopy} `);
+    assert.deepEqual(await idsOf(await changed('case-43', asCopy), truths['case-43']?.now), []);
   });
 
   it('is not green if the last calls in a log have all waited for seconds', async () => {

@@ -3,6 +3,7 @@
 import { setTimeout } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../../core/base/errors';
+import { isAboutSpeed } from '../../../core/diagnosis/finding';
 import { converge } from '../../../core/repair/converge';
 import { type Decisions, isCoveredBy, type NextStep, type RepairAction } from '../../../core/repair/nextAction';
 import type { RepairRefusal } from '../../../core/repair/repairRefusal';
@@ -95,7 +96,7 @@ export async function carryOutRepair(
 }
 
 export function isSettled({ diagnosis, machines }: Survey): boolean {
-  return diagnosis.causes.length === 0 && machines.every(({ kubectl }) => kubectl?.isSuccess !== false);
+  return diagnosis.causes.every(isAboutSpeed) && machines.every(({ kubectl }) => kubectl?.isSuccess !== false);
 }
 
 function isOnlyUnproven({ run, failure }: FailedRun): boolean {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
+import { isAboutSpeed } from '../../../core/diagnosis/finding';
 import { listIncomparable } from '../../../core/diagnosis/membership';
 import { planCourse, predictEffect } from '../../../core/repair/nextAction';
 import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
@@ -154,7 +155,7 @@ async function offerRepair(
     if (isSettled(survey)) {
       return withoutSteps(access, healthyView(survey, request));
     }
-    return refuse(survey.diagnosis.causes.length > 0 ? 'byHand' : 'kubectl');
+    return refuse(survey.diagnosis.causes.every(isAboutSpeed) ? 'kubectl' : 'byHand');
   }
   if (first.freeing && !first.freeing.apply) {
     const { verdict, sections } = first.freeing.view();

@@ -1,4 +1,5 @@
 /** Records what the lines of one process say. Memory does not grow with the length of a log. */
+import { limitOfCopy } from '../../keyspace/copiedKeyspace';
 import { type Evidence, minute, second } from '../evidence';
 import { flagName, flagsIn } from '../files/settingsFile';
 import type { Meaning } from './knownMessages';
@@ -381,8 +382,11 @@ export class RunRecorder {
     const hasFailed = keys === undefined && (groups.response?.includes('error:') ?? fields.includes(',"error":"'));
     if (!hasFailed && !this.hasWaitedForLeader(at, took) && this.slow(kind, at, took) && keys !== undefined) {
       // The last segment of a key is omitted, so that the pages of a list, and the objects of a kind, count together.
-      const [, directory = ''] = /key:\\*"([^"\\]{0,200}\/)?/.exec(groups.request ?? fields) ?? [];
-      this.cost(this.run.ranges, directory, at, took, [keys, bytes]);
+      const request = groups.request ?? fields;
+      const [, directory = ''] = /key:\\*"([^"\\]{0,200}\/)?/.exec(request) ?? [];
+      if (!request.includes(`limit:${limitOfCopy}`)) {
+        this.cost(this.run.ranges, directory, at, took, [keys, bytes]);
+      }
     }
   }
 
