@@ -30,6 +30,7 @@ import {
   restorePlanCommand,
   updatePeerUrl,
   withTools,
+  writeClusterCommand,
 } from './remedies';
 
 const replaced =
@@ -158,24 +159,26 @@ export const memberCauseTexts = {
         }),
   }),
   'data-inconsistent': describeDifferentData,
-  'corrupt-alarm-left': () => ({
+  'corrupt-alarm-left': ({ cluster }) => ({
     title: l10n.t('The alarm CORRUPT blocks writes, although all members have the same hash now'),
     remedy: l10n.t(
       'If a member was replaced or restored for it, disarm it. Otherwise, save a snapshot of each member first.',
     ),
-    commands: ['etcdscope disarm'],
+    commands: [writeClusterCommand(cluster, 'disarm')],
   }),
-  'learner-not-started': ({ names, members }) => ({
+  'learner-not-started': ({ cluster, names, members }) => ({
     title: l10n.t('{0} was added as a learner, and has never started', names),
     meaning: l10n.t('etcd permits one learner, so it blocks every join.'),
     remedy: l10n.t('Unless its machine is joining right now, remove it.'),
-    commands: members.map(member => `etcdscope member remove ${shellWord(idOf(member) ?? '')}`),
+    commands: members.map(member => writeClusterCommand(cluster, `member remove ${shellWord(idOf(member) ?? '')}`)),
     plan: 'members',
   }),
-  'node-reset': ({ names, members }) => ({
+  'node-reset': ({ cluster, names, members }) => ({
     title: l10n.t('{0} was reset: it has no manifest or unit of etcd, but is still a member', names),
     remedy: l10n.t('Remove its member. Then let the machine join again.'),
-    commands: members.map(member => `etcdscope member remove ${shellWord(idOf(member) ?? member.name)}`),
+    commands: members.map(member =>
+      writeClusterCommand(cluster, `member remove ${shellWord(idOf(member) ?? member.name)}`),
+    ),
     plan: 'members',
   }),
   'restore-refused': () => ({

@@ -292,3 +292,9 @@ export function peerAddressOf(member: Member): readonly [host: string, port: num
   const url = member.listedUrl ?? peerUrlOf(member) ?? flagOf(member, 'listen-peer-urls');
   return [hostOf(url), peerPortOf(url)];
 }
+
+/** Returns a command of etcdscope for the cluster, with the way to a member that serves if that was reached through ssh. */
+export function writeClusterCommand({ members }: Cluster, words: string): string {
+  const host = members.find(({ answer, node }) => answer?.hasLeader && node?.sshHost)?.node?.sshHost;
+  return host ? `etcdscope ${words} --ssh ${shellWord(host)}` : `etcdscope ${words}`;
+}

@@ -334,7 +334,7 @@ function adviseOnLostQuorum(measured: CheckMeasures['quorum'] | undefined, clust
   return cluster.hasInvalidCertificate
     ? certificateAdvice()
     : l10n.t(
-        'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
+        'Diagnose the nodes: that names the cause, and offers a repair. Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
       );
 }
 
