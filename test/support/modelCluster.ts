@@ -150,6 +150,7 @@ export class ModelCluster {
     return {
       members,
       clusterId: hasList ? 'c' : undefined,
+      isEmpty: false,
       alarms: hasList ? this.alarms : [],
       databaseBytes: 1000,
       revision: 10,

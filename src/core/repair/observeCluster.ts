@@ -5,6 +5,7 @@ import { isEtcdscopeError } from '../base/errors';
 import type { Diagnosis } from '../diagnosis/diagnose';
 import { hasObstacle } from '../diagnosis/finding';
 import { type Member, parseInitialCluster, peerUrlOf } from '../diagnosis/knownMember';
+import { isEmptyMember } from '../diagnosis/liveAnswer';
 import { findListing, findMemberList } from '../diagnosis/membership';
 import { defaultQuota } from '../diagnosis/rules/loadRules';
 import type { MemberState } from '../health/members/memberState';
@@ -71,6 +72,7 @@ export function observeCluster(
   return {
     members: members.filter(member => !isRepeated(member)),
     clusterId: list?.clusterId,
+    isEmpty: list?.members.length === 1 && isEmptyMember(list),
     alarms: list?.alarms ?? [],
     databaseBytes: list?.databaseBytes ?? 0,
     revision: Math.max(0, ...answers.map(({ revision }) => Number(revision))),

@@ -13,6 +13,8 @@ export interface ObservedCluster {
   readonly members: readonly ObservedMember[];
   /** In hexadecimal digits; undefined if no member has returned the current list. */
   readonly clusterId: string | undefined;
+  /** True if that list is of a single member without data, as after its data directory was lost. */
+  readonly isEmpty: boolean;
   readonly alarms: readonly string[];
   readonly databaseBytes: number;
   /** The highest one that a member has reported. */

@@ -191,7 +191,9 @@ export function addUnseenMembers(
   { members: stored }: Pick<PreparedData, 'members'>,
   goneWords: readonly string[],
 ): RepairAction | RepairRefusal {
-  if (cluster.clusterId !== undefined) {
+  // A member that has founded an empty cluster does not list its former peers, which can still serve.
+  const hasLostPeers = cluster.isEmpty && stored.some(peer => cluster.members.some(member => isSamePeer(peer, member)));
+  if (cluster.clusterId !== undefined && !hasLostPeers) {
     return action;
   }
   // A backup can be older than a member, which the settings of that member and of later ones name.

@@ -13,7 +13,7 @@ import {
   type RepairCourse,
 } from '../../../src/core/repair/nextAction';
 import type { ObservedCluster } from '../../../src/core/repair/observedCluster';
-import { planAction, planNewCluster } from '../../../src/core/repair/planRepair';
+import { addUnseenMembers, planAction, planNewCluster } from '../../../src/core/repair/planRepair';
 import { isOpen } from '../../../src/core/repair/repairJournal';
 import type { RepairRefusal } from '../../../src/core/repair/repairRefusal';
 import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
@@ -270,6 +270,15 @@ describe('a repair, from any state and with an interruption after each step', ()
     const cluster = new ModelCluster(['none', 'none', 'cutOff'], []).observe();
     const { actions, end } = planCourse(cluster, { gone: [], replace: [], backup });
     assert.deepEqual([actions, end], [[], { reason: 'noMajority', names: [cluster.members[2]?.name] }]);
+  });
+
+  it('asks about the other members of a backup before it restores on one that has started empty', () => {
+    const cluster = { ...new ModelCluster(['none'], []).observe(), isEmpty: true };
+    const [action = assert.fail()] = planCourse(cluster, { gone: [], replace: [], backup }).actions;
+    const other = { name: 'other', peerUrl: 'https://other:2380' };
+    const refusal = addUnseenMembers(cluster, action, { members: [...cluster.members, other] }, []);
+    assert.deepEqual(refusal, { reason: 'unaccounted', names: ['other'] });
+    assert.equal(addUnseenMembers(cluster, action, { members: [other] }, []), action);
   });
 
   it('ends with three healthy members @slow', () => tryAll(combine(3))).timeout(900_000);
