@@ -91,7 +91,7 @@ certificate() { run head -c 50000 -- "$1" | awk '/-----BEGIN/ { on = /^-----BEGI
 { paths '(cert|trusted[-_]ca|etcd-ca)[-_]?file'; printf '%s\n' ${knownCertificates.join(' ')}; } | sort -u | rooted |
   while read -r file; do may_exist "$file" && printf '%s\n' "$file"; done | each certificate certificate
 
-all=$(printf '%s\n' "$all"; settings_of "$(printf '%s\n' "$manifests" "$parked" | with '--data-dir')" | sed -n 's/^ *path:/data-dir:/p')
+all=$(printf '%s\n' "$all"; settings_of "$(printf '%s\n' "$manifests" "$parked" | with '-data-dir')" | sed -n 's/^ *path:/data-dir:/p')
 { paths 'data[-_]dir'; printf '%s\n' ${collectFromDistributions('dataDirectory').join(' ')}; } | sort -u | while read -r data; do
   may_exist "$(dirname "$root$data")" || continue
   part databases "$data"

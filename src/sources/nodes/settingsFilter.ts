@@ -4,7 +4,8 @@ export const hiddenValue = '$hidden';
 /**
  * A program of awk that runs on a node. It copies the settings of etcd from a manifest, a unit, a file of variables or of configuration, or
  * a command. A value passes only if its name is known to be harmless. Lines keep their numbers, their indentation and their keys, so that
- * a manifest with a wrong structure still has it. `\047` is an apostrophe; mawk has no intervals in patterns.
+ * a manifest with a wrong structure still has it. etcd also takes flags with one dash, which get a second one here.
+ * `\047` is an apostrophe; mawk has no intervals in patterns.
  */
 export const settingsFilter = String.raw`
 function shown(name, value) {
@@ -20,7 +21,8 @@ function settings(text,   count, words, at, word, name, value, found) {
   gsub(/",|\047,|"]|\["|["\047]/, " ", text); sub(/^Environment=/, "", text)
   count = split(text, words, " ")
   for (at = 1; at <= count; at++) {
-    word = words[at]; name = word; sub(/=.*/, "", name); value = substr(word, length(name) + 2)
+    word = words[at]; if (word ~ /^-([a-z][a-z0-9]*-[a-z0-9-]+|name)(=|$)/) word = "-" word
+    name = word; sub(/=.*/, "", name); value = substr(word, length(name) + 2)
     if (name !~ /^--[a-z][a-z0-9-]*$/ && (name !~ /^ETCD_[A-Z0-9_]+$/ || name == word)) continue
     if (value == "" && at < count && words[at + 1] !~ /^(-|\\|ETCD_)/) value = words[++at]
     found = found (found == "" ? "" : " ") name (value == "" && name == word ? "" : "=" shown(name, value))

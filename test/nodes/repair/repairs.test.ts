@@ -168,6 +168,12 @@ describe('etcdscope repair on real nodes', function () {
     await nodes.on('cp3', 'systemctl stop etcd');
     await repair(`${allHosts} --yes --confirm cp1`, refused('accepted writes since'));
     await repair(`${allHosts} --undo --yes`, /is undone.*exit 0$/s);
+    // With this flag, which etcd also takes with one dash, the restored member would remove the others.
+    await nodes.on(
+      'cp1',
+      "sed -i 's/^ExecStart=.*/& -force-new-cluster/' /etc/systemd/system/etcd.service; systemctl daemon-reload",
+    );
+    assert.match(await nodes.on('desk', `etcdscope diagnose ${allHosts} --all || true`), /--force-new-cluster/);
     await repair(restore, /Repaired.*exit 0$/s);
     await expectValue('saved');
     await nodes.on('cp3', 'systemctl stop etcd; rm -r /srv/etcd');

@@ -134,7 +134,7 @@ const driver: Driver = {
   checkLauncher: () => [
     findManifest,
     check(
-      `grep -qE "^ *path: ($data|\${data%/*})/?$" "$manifest" && ! grep -qe --wal-dir "$manifest"`,
+      `grep -qE "^ *path: ($data|\${data%/*})/?$" "$manifest" && ! grep -qe -wal-dir "$manifest"`,
       'The manifest has a different data directory, or a separate one for the log.',
     ),
     check(
@@ -166,7 +166,7 @@ const driver: Driver = {
       value === null ? [] : String.raw`s#^( *- )--data-dir=.*#&\n\1--${name}=${value}#`,
     );
     return entries.every(isSimpleFlag) && !('data-dir' in flags)
-      ? editManifest(`/- --(${Object.keys(flags).join('|')})(=|$)/d`, ...added)
+      ? editManifest(`/- --?(${Object.keys(flags).join('|')})(=|$)/d`, ...added)
       : undefined;
   },
   // The manifest was edited only while it was outside of the folder of the kubelet.

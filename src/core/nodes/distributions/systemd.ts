@@ -30,16 +30,16 @@ export function findSettings(node: NodeSetup): Commands {
   return [
     `set -- $(${show(node, 'FragmentPath,DropInPaths,EnvironmentFiles')} | grep -o '/[^ ]*' | xargs -r ls -d 2>/dev/null)`,
     check('[ $# -gt 0 ]', `This machine has no unit ${node.unit}.`),
-    String.raw`config=$(sed -nE 's,^[^#]*(--config-file[= ]+|ETCD_CONFIG_FILE=)"?(/[^ "\\]+).*,\2,p' "$@" | tail -n 1)`,
+    String.raw`config=$(sed -nE 's,^[^#]*([- ]-config-file[= ]+|ETCD_CONFIG_FILE=)"?(/[^ "\\]+).*,\2,p' "$@" | tail -n 1)`,
     'set -- "$@" $config',
   ];
 }
 
 const variableName = (flag: string) => `ETCD_${flag.replaceAll('-', '_').toUpperCase()}`;
 
-/** Returns an expression for what comes before the value of a setting, in each of its forms. */
+/** Returns an expression for what comes before the value of a setting, in each of its forms. A flag can have one dash. */
 function settingPattern(flag: string): string {
-  return String.raw`^([^#]*(--${flag}[= ]+|\b${variableName(flag)}=)|${flag}: *)[\x22\x27]?`;
+  return String.raw`^([^#]*([- ]-${flag}[= ]+|\b${variableName(flag)}=)|${flag}: *)[\x22\x27]?`;
 }
 const valuePattern = String.raw`[^\x22\x27 \\]*`;
 
@@ -53,8 +53,8 @@ function setFlag(node: NodeSetup, [flag, value]: readonly [string, string | null
   if (value === null) {
     // This also ends the conflict of a flag with its variable, which then remains.
     return [
-      `if grep -qE -e '--${flag}([= ]|$)' "$@"
-  then sed -i --follow-symlinks -E 's%--${flag}(=[^ ]*| [^ \\\\-][^ ]*|$| )%%' "$@"
+      `if grep -qE -e '[- ]-${flag}([= ]|$)' "$@"
+  then sed -i --follow-symlinks -E 's%(--| -)${flag}(=[^ ]*| [^ \\\\-][^ ]*|$| )% %' "$@"
   else sed -i --follow-symlinks -E '/^${flag}:/d; /^(Environment="?)?${variableName(flag)}=[^ ]*$/d' "$@"; fi`,
     ];
   }
