@@ -43,6 +43,8 @@ export interface SnapshotDescription extends SnapshotFacts, DigestCheck {
   /** 1 if one of the two meta pages is invalid, for example after a crash. */
   readonly validMetaPages: 1 | 2;
   readonly buckets: readonly SnapshotBucket[];
+  /** The buckets of etcd that are missing, or have a record that etcd does not write. `etcdutl snapshot status` does not notice that. */
+  readonly invalidBuckets: readonly string[];
   readonly damage: DamageReport;
 }
 
@@ -80,7 +82,7 @@ export async function describeFile(file: number, fileSize: number, options: JobO
     readStatus(file, fileSize, options),
     runJob('digest', { file, fileSize }, { signal: options.signal }),
   ]);
-  const { facts, buckets, pageSize, pages, freePages, validMetaPages } = survey;
+  const { facts, buckets, invalidBuckets, pageSize, pages, freePages, validMetaPages } = survey;
   return {
     ...facts,
     status,
@@ -91,6 +93,7 @@ export async function describeFile(file: number, fileSize: number, options: JobO
     freePages,
     validMetaPages,
     buckets: buckets.map(({ name, entries, bytes }) => ({ name: textFromBytes(name) ?? '', entries, bytes })),
+    invalidBuckets,
     damage,
   };
 }

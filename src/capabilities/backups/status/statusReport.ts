@@ -97,6 +97,14 @@ function verdict(description: SnapshotDescription): ReportView['verdict'] {
         : l10n.t('Corrupted: {pages} pages are unreadable', { pages });
     return { level: 'bad', sentence, detail: partial };
   }
+  if (description.invalidBuckets.length > 0) {
+    const names = description.invalidBuckets.join(', ');
+    return {
+      level: 'bad',
+      sentence: l10n.t('Corrupted: records are missing or invalid in these buckets: {0}', names),
+      detail: l10n.t('etcd may not start with it, or may serve wrong data.'),
+    };
+  }
   if (extraBytes > 0) {
     const sentence = l10n.t('Readable, but the file has {size} after its end', { size: bytes(extraBytes) });
     return { level: 'bad', sentence, detail: content };

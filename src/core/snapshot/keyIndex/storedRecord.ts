@@ -111,6 +111,10 @@ function readLongVarint(bytes: Uint8Array, start: number, end: number): boolean 
   return false;
 }
 
+/** By the number of a field. There is no field 0. */
+const wireTypes = [-1, 2, 0, 0, 0, 2, 0];
+const lastField = wireTypes.length - 1;
+
 /** Parses the message in `bytes` into `record`. Returns false if it is malformed. Unknown fields are skipped. */
 export function readRecord(bytes: Uint8Array, start: number, end: number, record: StoredRecord): boolean {
   clear(record, start);
@@ -122,6 +126,9 @@ export function readRecord(bytes: Uint8Array, start: number, end: number, record
     const field = low >>> 3;
     const wireType = low & 7;
     at = next;
+    if (field <= lastField && wireType !== wireTypes[field]) {
+      return false;
+    }
     if (wireType === 2) {
       if (!readVarint(bytes, at, end) || high !== 0 || next + low > end) {
         return false;

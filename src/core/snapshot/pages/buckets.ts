@@ -14,6 +14,7 @@ import {
   pageKind,
   visitElements,
 } from './boltPage';
+import type { BranchKeys } from './branchKeys';
 import { Damage } from './damage';
 import { readDatabaseLayout } from './databaseLayout';
 import { readUint64 } from './fileReads';
@@ -60,6 +61,8 @@ export interface Walk {
   readonly reader: PageReader;
   readonly reached: ReachedPages;
   readonly damage: Damage;
+  /** Set to check these too. */
+  readonly branchKeys?: BranchKeys;
 }
 
 export function newWalk(reader: PageReader): Walk {
@@ -253,7 +256,7 @@ function isBranchLevel(reader: PageReader, level: readonly number[]): boolean {
  * @param take Can return further steps to run before the next page.
  */
 function* eachPage(
-  { reader, reached, damage }: Walk,
+  { reader, reached, damage, branchKeys }: Walk,
   level: readonly number[],
   take: (page: Page) => Generator<void, void> | undefined,
 ): Generator<void, void> {
@@ -267,6 +270,9 @@ function* eachPage(
     if (typeof page === 'string') {
       damage.note(id, page);
     } else if (reached.claimOverflow(page)) {
+      if (branchKeys?.check(page) === false) {
+        damage.note(id, 'badOrder');
+      }
       const steps = take(page);
       if (steps) {
         yield* steps;

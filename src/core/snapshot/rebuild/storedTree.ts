@@ -15,6 +15,7 @@ import { type JobFile, readUint32 } from '../pages/fileReads';
 import { PageReader } from '../pages/pageReader';
 import { PageSet } from '../pages/reachedPages';
 import { factsFrom, type SnapshotFacts } from '../survey/fileFacts';
+import { findRecordCheck } from '../survey/sideRecords';
 import type { DatabaseRow } from '../wal/loggedDatabase';
 import { appendRange, type RevisionRange } from './revisionRanges';
 
@@ -317,7 +318,8 @@ function* treeAt(
       keys = bucket;
     } else if (name) {
       const entries = yield* withProgress(entriesOf({ ...walk, damage }, bucket, maxEntries), () => 0);
-      if (damage.report().unreadablePages === 0 && entries.length < maxEntries) {
+      const areValid = entries.every(findRecordCheck(name) ?? (() => true));
+      if (damage.report().unreadablePages === 0 && entries.length < maxEntries && areValid) {
         buckets.set(name, entries);
       } else {
         hasLostBuckets = true;

@@ -1,8 +1,10 @@
-import { bytesFromText, equalBytes } from '../../base/bytes';
+import { textFromBytes } from '../../base/bytes';
 import { crc32c, crc32cOf } from '../../base/crc32c';
 import { bigEndian32, isRevision, signed64 } from '../keyIndex/storedRecord';
-import type { ElementVisitor, Page } from '../pages/boltPage';
-import { type Bucket, bucketAt, type LeafVisitor, type Walk, walkBucket } from '../pages/buckets';
+import { type ElementVisitor, elementBytes, type Page, pageHeaderBytes } from '../pages/boltPage';
+import { type Bucket, type BucketEntry, bucketAt, type LeafVisitor, type Walk, walkBucket } from '../pages/buckets';
+import { KeyRecordCheck } from './keyRecords';
+import { findRecordCheck } from './sideRecords';
 
 export interface BucketSize {
   readonly name: Uint8Array;
@@ -12,6 +14,8 @@ export interface BucketSize {
    * bucket.
    */
   readonly bytes: number;
+  /** False if it has an entry that etcd does not write into a bucket of this name. `keyRecords` has more about the bucket `key`. */
+  readonly isValid: boolean;
 }
 
 /** Limits for the number and depth of nested buckets, which etcd does not create. */
@@ -31,6 +35,7 @@ const comparedBytes = 64;
 export class ContentSurvey {
   hash = 0;
   pagesRead = 0;
+  readonly keyRecords = new KeyRecordCheck();
   private nested = 0;
   private revisionHigh = 0;
   private revisionLow = 0;
@@ -50,8 +55,9 @@ export class ContentSurvey {
   *bucket(bucket: Bucket): Generator<void, BucketSize> {
     this.hash = crc32c(this.hash, bucket.name);
     const pagesBefore = this.walk.reached.count;
-    const isKeyBucket = equalBytes(bucket.name, bytesFromText('key'));
-    const visitor = new BucketSurvey(this, this.walk, isKeyBucket, isKeyBucket ? this.keyVisitor : undefined);
+    const name = textFromBytes(bucket.name) ?? '';
+    const isKeyBucket = name === 'key';
+    const visitor = new BucketSurvey(this, this.walk, name, isKeyBucket ? this.keyVisitor : undefined);
     if (isKeyBucket) {
       // A corrupted file can have several buckets of this name. Keys are read from the first.
       this.keyVisitor = undefined;
@@ -59,7 +65,8 @@ export class ContentSurvey {
     yield* walkBucket(this.walk, bucket, visitor);
     yield* this.visitNested(visitor.nested, 1);
     const pages = this.walk.reached.count - pagesBefore;
-    return { name: bucket.name, entries: visitor.entries, bytes: pages * this.walk.reader.layout.pageSize };
+    const { entries, isValid } = visitor;
+    return { name: bucket.name, entries, bytes: pages * this.walk.reader.layout.pageSize, isValid };
   }
 
   /** The checksum does not include the content of nested buckets, but their pages are in use. */
@@ -119,20 +126,28 @@ class NestedBuckets implements LeafVisitor {
 
 class BucketSurvey extends NestedBuckets {
   entries = 0;
+  isValid = true;
+  private readonly isKeyBucket: boolean;
+  private readonly isValidRecord: ((entry: BucketEntry) => boolean) | undefined;
+  /** bbolt writes the entries of a leaf one directly after the other. */
+  private nextStart = 0;
   private readonly previousKey = new Uint8Array(comparedBytes);
   private previousLength = -1;
 
   constructor(
     private readonly survey: ContentSurvey,
     walk: Walk,
-    private readonly isKeyBucket: boolean,
+    name: string,
     other: LeafVisitor | undefined,
   ) {
     super(walk, other);
+    this.isKeyBucket = name === 'key';
+    this.isValidRecord = findRecordCheck(name);
   }
 
   page(page: Page): void {
     this.survey.countPages(page);
+    this.nextStart = page.start + pageHeaderBytes + page.count * elementBytes;
     this.other?.page?.(page);
   }
 
@@ -148,6 +163,16 @@ class BucketSurvey extends NestedBuckets {
     if (!this.isAfterPrevious(leaf.bytes, start, end)) {
       this.walk.damage.note(leaf.id, 'badOrder');
     }
+    this.isValid &&= !isBucket && start === this.nextStart && this.checkRecord(leaf, start, end, valueEnd);
+    this.nextStart = valueEnd;
+  }
+
+  private checkRecord(leaf: Page, start: number, end: number, valueEnd: number): boolean {
+    if (this.isKeyBucket) {
+      this.survey.keyRecords.take(leaf, start, end, valueEnd);
+    }
+    const { bytes } = leaf;
+    return this.isValidRecord?.({ key: bytes.subarray(start, end), value: bytes.subarray(end, valueEnd) }) ?? true;
   }
 
   private isAfterPrevious(bytes: Uint8Array, start: number, end: number): boolean {

@@ -1,9 +1,11 @@
 import { textFromBytes } from '../../base/bytes';
 import { withProgress } from '../jobs/withProgress';
+import { BranchKeys } from '../pages/branchKeys';
 import { type Bucket, type BucketEntry, bucketsIn, entriesOf, newWalk, type Walk, walkOfFile } from '../pages/buckets';
 import type { DamagedPage } from '../pages/damage';
 import { type BucketSize, ContentSurvey } from './contentSurvey';
 import { factBuckets, factsFrom, maxFacts, type SnapshotFacts } from './fileFacts';
+import type { KeyRecordCheck } from './keyRecords';
 import { LiveKeyCounter, type LiveKeys } from './liveKeys';
 import { countFreePages } from './visitFreePages';
 
@@ -20,6 +22,8 @@ export interface FileSurvey {
   readonly buckets: readonly BucketSize[];
   readonly facts: SnapshotFacts;
   readonly damagedPages: readonly DamagedPage[];
+  /** The buckets of etcd that are missing, or have a record that etcd does not write. */
+  readonly invalidBuckets: readonly string[];
   /** Only if requested. */
   readonly liveKeys: LiveKeys | undefined;
 }
@@ -31,8 +35,9 @@ export interface FileSurvey {
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */
 export function* surveyFile(file: number, size: number, countsKeys = false): Generator<number, FileSurvey> {
-  const walk = walkOfFile(file, size);
-  const { layout } = walk.reader;
+  const plainWalk = walkOfFile(file, size);
+  const { layout } = plainWalk.reader;
+  const walk = { ...plainWalk, branchKeys: new BranchKeys(layout.pageCount) };
   const counter = countsKeys ? new LiveKeyCounter(walk) : undefined;
   const survey = new ContentSurvey(walk, counter);
   const share = (): number => survey.pagesRead / Math.max(1, layout.pageCount);
@@ -54,8 +59,23 @@ export function* surveyFile(file: number, size: number, countsKeys = false): Gen
     buckets: sizes,
     facts,
     damagedPages: walk.damage.list(),
+    invalidBuckets: listInvalidBuckets(sizes, survey.keyRecords, facts),
     liveKeys: counter?.finish(),
   };
+}
+
+function listInvalidBuckets(
+  buckets: readonly BucketSize[],
+  keyRecords: KeyRecordCheck,
+  { scheduledCompactRevision = 0n, finishedCompactRevision = 0n }: SnapshotFacts,
+): readonly string[] {
+  const compacted =
+    scheduledCompactRevision > finishedCompactRevision ? scheduledCompactRevision : finishedCompactRevision;
+  const valid = new Set(buckets.filter(({ isValid }) => isValid).map(({ name }) => textFromBytes(name)));
+  if (!keyRecords.isValid(compacted)) {
+    valid.delete('key');
+  }
+  return ['key', ...factBuckets].filter(name => !valid.has(name));
 }
 
 function* readFacts(
