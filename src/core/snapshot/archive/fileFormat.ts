@@ -2,12 +2,14 @@
 
 import { joinBytes } from '../../base/bytes';
 import { findUtf16 } from '../../base/textFile';
+import { peekLzw } from './lzwStream';
 
 /** `increments` is an incremental backup of etcd-backup-restore, `log` a file of a write-ahead log. */
 export type FileFormat =
   | 'database'
   | 'gzip'
   | 'zlib'
+  | 'lzw'
   | 'zip'
   | 'tar'
   | 'increments'
@@ -29,9 +31,13 @@ export const formatBytes = 512;
 
 type Signature = readonly [format: FileFormat, at: number, bytes: string];
 
+const databaseMagic = '\xed\xda\x0c\xed';
+const databaseMagicAt = 16;
+const incrementsStart = /^\s*\[\s*\{\s*"etcdEvent"/;
+
 /** Bytes as Latin-1. Sources: the specification of each format; etcd-io/bbolt (`magic`). */
 const signatures: readonly Signature[] = [
-  ['database', 16, '\xed\xda\x0c\xed'],
+  ['database', databaseMagicAt, databaseMagic],
   ['gzip', 0, '\x1f\x8b'],
   ['zip', 0, 'PK\x03\x04'],
   ['tar', 257, 'ustar'],
@@ -50,7 +56,7 @@ const signatures: readonly Signature[] = [
 ];
 
 const patterns: readonly (readonly [FileFormat, RegExp])[] = [
-  ['increments', /^\s*\[\s*\{\s*"etcdEvent"/],
+  ['increments', incrementsStart],
   ['webPage', /^\s*(?:<!doctype html|<html|<\?xml|<error>)/i],
   ['objects', /^\s*(?:---\s*)?(?:apiVersion:|kind:|\{\s*"(?:apiVersion|kind)")/],
 ];
@@ -62,6 +68,9 @@ export function formatOf(bytes: Uint8Array): FileFormat | undefined {
   if (found !== undefined) {
     return found;
   }
+  if (isLzwBackup(bytes)) {
+    return 'lzw';
+  }
   if (findUtf16(bytes)) {
     return 'utf16';
   }
@@ -70,6 +79,14 @@ export function formatOf(bytes: Uint8Array): FileFormat | undefined {
     return 'zlib';
   }
   return start.length > 0 && /^\0+$/.test(start) ? 'zeros' : patterns.find(([, pattern]) => pattern.test(start))?.[0];
+}
+
+/** LZW has no signature, so only its content shows it. */
+function isLzwBackup(bytes: Uint8Array): boolean {
+  const content = Buffer.from(peekLzw(bytes.subarray(0, formatBytes))?.subarray(0, formatBytes) ?? []).toString(
+    'latin1',
+  );
+  return content.startsWith(databaseMagic, databaseMagicAt) || incrementsStart.test(content);
 }
 
 /** Returns the first bytes of a stream, enough for {@link formatOf}, and the stream from its beginning. */
@@ -90,4 +107,11 @@ export async function withStart(
     yield* { [Symbol.asyncIterator]: () => rest };
   }
   return { start: joinBytes(start), content: content() };
+}
+
+const unsupportedFormats: ReadonlySet<unknown> = new Set<FileFormat>(['xz', 'bzip2', 'lz4', '7z', 'encrypted']);
+
+/** Returns true for a format that can contain an intact backup, but that only a different program opens. */
+export function isUnsupported(format: unknown): boolean {
+  return unsupportedFormats.has(format);
 }

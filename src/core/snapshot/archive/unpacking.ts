@@ -6,6 +6,7 @@ import { createUnzip } from 'node:zlib';
 import { EtcdscopeError, isEtcdscopeError } from '../../base/errors';
 import { openRegularFile } from '../../base/regularFile';
 import { type FileFormat, formatBytes, formatOf } from './fileFormat';
+import { unpackLzw } from './lzwStream';
 import { notUnpacked } from './notUnpacked';
 import { unpackZstd } from './zstdStream';
 
@@ -46,7 +47,7 @@ export async function readFormat(path: string): Promise<PackedFormat> {
 }
 
 export function isCompressed(format: FileFormat | undefined): boolean {
-  return format === 'gzip' || format === 'zlib' || format === 'zstd';
+  return format === 'gzip' || format === 'zlib' || format === 'zstd' || format === 'lzw';
 }
 
 /**
@@ -60,6 +61,9 @@ export function decompress(
 ): AsyncIterable<Uint8Array> {
   if (format === 'zstd') {
     return unpackZstd(packed);
+  }
+  if (format === 'lzw') {
+    return unpackLzw(packed);
   }
   return isCompressed(format) ? pipeline(packed, createUnzip({ chunkSize }), () => undefined) : packed;
 }

@@ -2,6 +2,7 @@
 
 import type { Readable } from 'node:stream';
 import { Decompress } from 'fzstd';
+import xxhash from 'xxhash-wasm';
 import { joinBytes } from '../../base/bytes';
 import { drain } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
@@ -20,7 +21,7 @@ const maxWindow = 128 * 1024 ** 2;
 const [spareBlocks, minAverageBlock] = [200, 4096];
 
 /**
- * Yields the content, one block of up to 128 KiB at a time. The checksum of a frame is not compared: a snapshot has its own.
+ * Yields the content, one block of up to 128 KiB at a time. Like `zstd -d`, it refuses a frame with a wrong checksum.
  * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `damaged`; `snapshot.notDatabase` if it would take too much memory or time.
  */
 export async function* unpackZstd(packed: Readable): AsyncGenerator<Uint8Array, void> {
@@ -32,11 +33,13 @@ export async function* unpackZstd(packed: Readable): AsyncGenerator<Uint8Array, 
 }
 
 async function* unpackFrames(stream: ByteStream): AsyncGenerator<Uint8Array, void> {
+  const { create64 } = await xxhash();
   let [blocks, unpackedBytes] = [0, 0];
   while (await stream.hasMore()) {
     const parts: Uint8Array[] = [];
     const frame = new Decompress(part => parts.push(part.slice()));
-    for await (const { bytes, isLast } of splitFrame(stream)) {
+    const hash = create64();
+    for await (const { bytes, isLast, checksum } of splitFrame(stream)) {
       if (++blocks > spareBlocks + unpackedBytes / minAverageBlock) {
         throw unsupported();
       }
@@ -47,7 +50,11 @@ async function* unpackFrames(stream: ByteStream): AsyncGenerator<Uint8Array, voi
       }
       for (const part of parts.splice(0).filter(({ length }) => length > 0)) {
         unpackedBytes += part.length;
+        hash.update(part);
         yield part;
+      }
+      if (checksum !== undefined && BigInt.asUintN(32, hash.digest()) !== BigInt(checksum)) {
+        throw notUnpacked('damaged');
       }
       await yieldIfDue();
     }
@@ -55,7 +62,9 @@ async function* unpackFrames(stream: ByteStream): AsyncGenerator<Uint8Array, voi
 }
 
 /** Yields the blocks of the next frame: the first with the header, and the last with the checksum. */
-async function* splitFrame(stream: ByteStream): AsyncGenerator<{ bytes: Uint8Array; isLast: boolean }, void> {
+async function* splitFrame(
+  stream: ByteStream,
+): AsyncGenerator<{ bytes: Uint8Array; isLast: boolean; checksum: number | undefined }, void> {
   const magic = await stream.take(4);
   if (magic.readUInt32LE() >>> 4 === skippableMagic) {
     await drain(stream.pieces((await stream.take(4)).readUInt32LE()));
@@ -75,7 +84,8 @@ async function* splitFrame(stream: ByteStream): AsyncGenerator<{ bytes: Uint8Arr
     const block = readBlockHeader(blockHeader, 0);
     isLast = block.isLast;
     const content = await stream.take(block.length + (isLast && hasChecksum ? checksumBytes : 0));
-    yield { bytes: joinBytes([header, blockHeader, content]), isLast };
+    const checksum = isLast && hasChecksum ? content.readUInt32LE(block.length) : undefined;
+    yield { bytes: joinBytes([header, blockHeader, content]), isLast, checksum };
   }
 }
 
