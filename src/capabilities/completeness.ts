@@ -12,6 +12,7 @@ import { keyFromInput, prefixFromInput } from '../report/keyInput';
 import { nameText } from '../report/messageText';
 import type { ReportView } from '../report/reportView';
 import { unconfirmed } from '../report/verdict';
+import { describeLeftOut } from './leftOutParts';
 import type { Source } from './source';
 import { corruptionSentence } from './sourceFacts';
 import { type SourceGap, sourceGaps } from './sourceGaps';
@@ -72,10 +73,13 @@ export class Completeness {
       const parts = source.readable?.knownParts ?? [];
       const affects = (gap: SourceGap) =>
         !this.ignored.includes(gap) && (gap !== 'permissions' || !this.ranges.every(range => isReadable(range, parts)));
-      const named = (gap: SourceGap) => `${nameText(source.configuration.name)}: ${gapSentence(gap)}`;
+      const chain = source.kind === 'wal' ? source.file.report.chain : undefined;
+      const describe = (gap: SourceGap) =>
+        gap === 'partsLeftOut' && chain ? describeLeftOut(chain) : gapSentences(gap);
+      const named = (gap: SourceGap) => [`${nameText(source.configuration.name)}: ${describe(gap).join(' ')}`];
       return sourceGaps(source, index === 0 ? this.revision : undefined)
         .filter(affects)
-        .flatMap(this.sources.length > 1 ? named : gapSentences);
+        .flatMap(this.sources.length > 1 ? named : describe);
     });
     return [...new Set([...gaps, ...this.omissions])];
   }
@@ -131,6 +135,8 @@ function gapSentences(gap: SourceGap): readonly string[] {
       return [gapText('file'), l10n.t('The log lacks its beginning.')];
     case 'corruptedLog':
       return [l10n.t('Writes can be missing: this write-ahead log is corrupted.')];
+    case 'partsLeftOut':
+      return [l10n.t('Writes are missing: an incremental backup is missing or corrupted.')];
     case 'endsEarly':
       return [
         l10n.t(

@@ -6,6 +6,7 @@ import type { HeldStates } from '../core/keyspace/history/heldStates';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
 import type { SnapshotStore, WriteAheadLog } from '../core/snapshot';
+import type { Moment } from '../core/snapshot/increments/backupParts';
 import type { RebuildSource } from '../core/snapshot/rebuild/rebuildSnapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 
@@ -126,4 +127,6 @@ export interface SurvivingFiles {
   readonly sources: readonly RebuildSource[];
   /** Opens their history, for the times in it. The caller closes it. */
   openHistory(): Promise<FileSource & { close(): Promise<void> }>;
+  /** Returns the files for an earlier moment: a store of incremental backups has different parts for it. */
+  upTo(moment: Moment): Promise<SurvivingFiles>;
 }

@@ -4,6 +4,7 @@ import { emptyBytes } from '../core/base/bytes';
 import { prefixRange } from '../core/base/keyValue';
 import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
 import { isInRange, reaches } from '../core/keyspace/partition';
+import { type BackupChain, listLeftOut } from '../core/snapshot/increments/backupChain';
 import type { Corruption, Source } from './source';
 
 /**
@@ -12,9 +13,17 @@ import type { Corruption, Source } from './source';
  * - `startsLate`: a write-ahead log lacks the keys that were last written before it begins.
  * - `corruptedLog`: a file of a write-ahead log is corrupted.
  * - `endsEarly`: a database has later writes than the log, as on a running member, whose log is read first.
+ * - `partsLeftOut`: an incremental backup is missing or corrupted, so the later ones are not applied.
  * - `permissions`: the user can read only a part of the keyspace.
  */
-export type SourceGap = Corruption | 'unreadablePages' | 'startsLate' | 'corruptedLog' | 'endsEarly' | 'permissions';
+export type SourceGap =
+  | Corruption
+  | 'unreadablePages'
+  | 'startsLate'
+  | 'corruptedLog'
+  | 'endsEarly'
+  | 'partsLeftOut'
+  | 'permissions';
 
 /**
  * Returns the gaps of a source. Call it after a read, because only a read shows what the user cannot read.
@@ -38,9 +47,24 @@ export function sourceGaps(source: Source, revision = source.revision): readonly
         ...(corruptedFiles > 0 ? (['corruptedLog'] as const) : []),
         ...(newerDatabases > 0 && isLatest ? (['endsEarly'] as const) : []),
         ...(hasWrongDigest ? (['wrongDigest'] as const) : []),
+        ...(file.report.chain ? chainGaps(file.report.chain, isLatest) : []),
       ];
     }
   }
+}
+
+function chainGaps(chain: BackupChain, isLatest: boolean): readonly SourceGap[] {
+  const gaps: SourceGap[] = [];
+  if (chain.base && chain.base.damage.unreadablePages > 0) {
+    gaps.push('unreadablePages');
+  }
+  if (chain.base?.digest === 'wrong') {
+    gaps.push('wrongDigest');
+  }
+  if (isLatest && listLeftOut(chain).length > 0) {
+    gaps.push('partsLeftOut');
+  }
+  return gaps;
 }
 
 /** Returns false for undefined, which is the source of a connection that is not open. */

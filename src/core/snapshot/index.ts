@@ -5,8 +5,6 @@
 
 export type { KeyRevision } from '../keyspace/history/liveHistory';
 export { findDatabase } from './archive/findDatabase';
-export { findIncrements, type IncrementalBackup } from './increments/findIncrements';
-export { openIncrements } from './increments/openIncrements';
 export type { EventOptions, SnapshotEvent } from './indexedStore';
 export { type DigestState, digestBytes } from './jobs/digest';
 export { type JobOptions, runInThread } from './jobs/runJob';

@@ -8,8 +8,10 @@ import type {
 } from '../../capabilities/backups/check/backupAccess';
 import { examineBackup } from '../../capabilities/backups/check/examineBackup';
 import { judgeFailure } from '../../capabilities/backups/check/judgeFailure';
+import { readOwnPki } from '../../capabilities/backups/check/savedPki';
 import { snapshotSource } from '../../capabilities/source';
 import { pipeName } from '../../core/base/remotePath';
+import { readFormat } from '../../core/snapshot/archive/unpacking';
 import { closeFile, openSnapshotFile, withPath } from '../files/openFile';
 import { temporaryParent } from '../files/temporaryFolder';
 import type { ProgramTools } from '../tunnels/programs';
@@ -54,7 +56,10 @@ async function examineFile(
   const opened = await openSnapshotFile(path, { signal, unpackingDirectory: await temporaryParent() });
   try {
     const backup = snapshotSource({ id: '', name: path, endpoints: [] }, opened.store, {});
-    const { time, checks, description } = await examineBackup(backup, expected, storage, signal);
+    const isArchive = (await readFormat(path)).content === 'tar';
+    const ownPki = isArchive && expected.pki === undefined ? await readOwnPki(path) : undefined;
+    const extras = { chain: opened.unpacked?.chain, ownPki };
+    const { time, checks, description } = await examineBackup(backup, extras, expected, storage, signal);
     if (!expected.drill || checks.some(({ level }) => level === 'bad')) {
       return { time, checks };
     }

@@ -16,8 +16,10 @@ import {
 } from '../../core/base/regularFile';
 import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/remotePath';
 import { singleQuoted } from '../../core/base/shellWord';
+import { ByteStream } from '../../core/snapshot/archive/byteStream';
 import { limited, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
-import { headBytes, type StoredFile } from '../../core/snapshot/backups/backupRows';
+import { headBytes, isListedIncrement, type StoredFile } from '../../core/snapshot/backups/backupRows';
+import { chooseParts, listParts, parsePart } from '../../core/snapshot/increments/backupParts';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
 import type { ProgramTools } from '../tunnels/programs';
@@ -26,6 +28,8 @@ import { openRootShell } from '../tunnels/rootShell';
 /** Enough for `DATE/etc/kubernetes/pki/ca.key`. */
 const maxDepth = 5;
 const maxListed = 200;
+/** One every five minutes, for two weeks. They are listed in addition. */
+const maxIncrements = 5000;
 const maxEntries = 50_000;
 
 type Listing = Awaited<ReturnType<BackupStorage['list']>>;
@@ -54,10 +58,15 @@ async function listLocal(root: string, signal: AbortSignal): Promise<Listing> {
       ...(stats ? [{ location, name, bytes: stats.size, modifiedAt: Math.round(stats.mtimeMs), isNamed }] : []),
     );
   }
-  const newest = found.sort((a, b) => b.modifiedAt - a.modifiedAt).slice(0, maxListed);
-  const files = await Promise.all(
-    newest.map(async file => ({ ...file, head: await readHead(file.location).catch(() => emptyBytes) })),
-  );
+  found.sort((a, b) => b.modifiedAt - a.modifiedAt);
+  const newest = found.filter(file => !isListedIncrement(file)).slice(0, maxListed);
+  const increments = found.filter(isListedIncrement).slice(0, maxIncrements);
+  const files = [
+    ...(await Promise.all(
+      newest.map(async file => ({ ...file, head: await readHead(file.location).catch(() => emptyBytes) })),
+    )),
+    ...increments.map(file => ({ ...file, head: emptyBytes })),
+  ];
   return { files, omitted: found.length - files.length };
 }
 
@@ -107,7 +116,9 @@ if [ -d "$1" ]; then
 elif [ -f "$1" ]; then all=$(stat -Lc '%Y %s %n' "$1")
 else echo "@error notAFile"; exit; fi
 echo "@count $(printf %s "$all" | grep -c '')"
-printf %s "$all" | sort -rn | head -n ${maxListed} | while read -r time size name; do
+increment=' \./\(.*/\)\{0,1\}Incr-[0-9]*-[0-9]*-[0-9][^/]*$'
+printf %s "$all" | grep "$increment" | sort -rn | head -n ${maxIncrements} | sed 's/^[0-9]* [0-9]* /@file & /'
+printf %s "$all" | grep -v "$increment" | sort -rn | head -n ${maxListed} | while read -r time size name; do
   printf '@file %s %s %s %s\n' "$time" "$size" "$(head -c ${headBytes} "$name" | base64 | tr -d '\n')" "$name"
 done`;
 
@@ -146,16 +157,17 @@ async function listRemote({ host, path }: RemotePath, tools: ProgramTools, signa
       { ...names, bytes: Number(size), modifiedAt: Number(seconds) * 1000, head: Buffer.from(head, 'base64'), isNamed },
     ];
   });
-  return { files: files.slice(0, maxListed), omitted: Math.max(0, Number(count) - maxListed) };
+  return { files, omitted: Math.max(0, Number(count) - files.length) };
 }
 
+/** Yields the first bytes of some files of one folder, one after the other. */
 async function* streamRemote(
   { host, path }: RemotePath,
-  bytes: number,
+  files: readonly { readonly path: string; readonly bytes: number }[],
   tools: ProgramTools,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
-  const file = quotePath(path);
+  const file = quotePath(files[0]?.path ?? path);
   const unless = `${mayExist}\n[ -r ${file} ] || ! may_exist ${file}`;
   const { shell, refusal } = await openRootShell(host, { programs: tools, signal, unless });
   if (refusal) {
@@ -163,7 +175,7 @@ async function* streamRemote(
     const facts = { path: `${host}:${path}`, reason: 'EACCES', target: host, sudo: refusal };
     throw new EtcdscopeError('file.unreadable', facts);
   }
-  yield* shell.stream(`head -c ${bytes} ${file} || exit 1`);
+  yield* shell.stream(files.map(each => `head -c ${each.bytes} ${quotePath(each.path)} || exit 1`).join('\n'));
 }
 
 export async function readStoredFile(
@@ -177,7 +189,11 @@ export async function readStoredFile(
     return readRegularFile(location, maxBytes);
   }
   const chunks: Uint8Array[] = [];
-  for await (const chunk of limited(streamRemote(remote, maxBytes, tools, signal), { bytes: 0 }, maxBytes)) {
+  for await (const chunk of limited(
+    streamRemote(remote, [{ path: remote.path, bytes: maxBytes }], tools, signal),
+    { bytes: 0 },
+    maxBytes,
+  )) {
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
@@ -187,7 +203,8 @@ export async function readStoredFile(
 export type LocalFile = TemporaryFolder;
 
 /**
- * Returns a file of a host, or the standard input for `-`, as a copy that only this user can read. Any other path stays as it is.
+ * Returns a file of a host, or the standard input for `-`, as a copy that only this user can read. An incremental backup comes
+ * with the parts before it. Any other path stays as it is.
  * @throws EtcdscopeError `file.unreadable`; `snapshot.notUnpacked` if it is too large for the limit or the disk; the errors of ssh.
  */
 export async function fetchFile(location: string, tools: ProgramTools, signal: AbortSignal): Promise<LocalFile> {
@@ -197,18 +214,57 @@ export async function fetchFile(location: string, tools: ProgramTools, signal: A
       ? copyPrivately(addAbortSignal(signal, process.stdin), location, signal)
       : { path: location, remove: async () => undefined };
   }
+  if (parsePart(remote.path)?.isFull === false) {
+    return fetchParts(remote, location, tools, signal);
+  }
   const [file] = (await listRemote(remote, tools, signal)).files;
   if (!file?.isNamed) {
     throw new EtcdscopeError('file.unreadable', { path: location, reason: 'notAFile' });
   }
   const copy = await copyPrivately(
-    limited(streamRemote(remote, file.bytes, tools, signal), { bytes: 0 }, file.bytes),
+    limited(streamRemote(remote, [{ path: remote.path, bytes: file.bytes }], tools, signal), { bytes: 0 }, file.bytes),
     location,
     signal,
   );
   // It dates a backup without Kubernetes.
   await utimes(copy.path, new Date(), new Date(file.modifiedAt ?? 0));
   return copy;
+}
+
+async function fetchParts(
+  remote: RemotePath,
+  location: string,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<LocalFile> {
+  const parent = posix.dirname(remote.path);
+  const { files } = await listRemote({ ...remote, path: parent }, tools, signal);
+  const sizes = new Map(files.filter(({ name }) => !name.includes('/')).map(({ name, bytes }) => [name, bytes]));
+  const parts = listParts([...sizes.keys()]);
+  const end = parts.find(({ path }) => path === posix.basename(remote.path));
+  if (!end) {
+    throw new EtcdscopeError('file.unreadable', { path: location, reason: 'ENOENT' });
+  }
+  const chosen = chooseParts({ parts, end }).map(({ path: name }) => ({
+    name,
+    path: posix.join(parent, name),
+    bytes: sizes.get(name) ?? 0,
+  }));
+  const folder = await temporaryFolder();
+  const chunks = withinFreeSpace(limited(streamRemote(remote, chosen, tools, signal)), folder.path);
+  try {
+    const stream = new ByteStream(chunks);
+    for (const { name, bytes } of chosen) {
+      await pipeline(stream.pieces(bytes), (await createPrivateFile(join(folder.path, name))).createWriteStream());
+    }
+    return { ...folder, path: join(folder.path, end.path) };
+  } catch (error) {
+    await folder.remove();
+    throwIfAborted(signal);
+    throw unpackError(error, location);
+  } finally {
+    await chunks.return();
+  }
 }
 
 async function copyPrivately(

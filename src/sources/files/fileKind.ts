@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { hasCode } from '../../core/base/errors';
 import { findDatabase } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { findStore } from '../../core/snapshot/increments/backupParts';
 
 /** What to open, and as what. */
 export interface FileKind {
@@ -11,9 +12,9 @@ export interface FileKind {
   readonly isLog: boolean;
 }
 
-/** Folders, and archives of them, usually contain the log of a member. */
+/** Folders, and archives of them, usually contain the log of a member. Incremental backups are read like one. */
 export async function looksLikeLog(path: string): Promise<boolean> {
-  return (await isFolder(path)) || /\.(tar|tgz|tar\.gz)$/i.test(path);
+  return (await isFolder(path)) || /\.(tar|tgz|tar\.gz)$/i.test(path) || (await findStore(path)) !== undefined;
 }
 
 function isFolder(path: string): Promise<boolean> {
@@ -33,7 +34,7 @@ export async function otherKind({ path, isLog }: FileKind, error: unknown): Prom
     return found === undefined ? undefined : { path: found, isLog: false };
   }
   const format = hasCode(error, 'snapshot.notDatabase') ? error.facts.format : undefined;
-  if (format !== 'log' && format !== 'increments') {
+  if (format !== 'log') {
     return undefined;
   }
   // A single file of a log is of no use without the others.

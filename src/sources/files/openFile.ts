@@ -1,20 +1,16 @@
+import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { removeLeftFolders } from '../../core/base/ownNames';
 import type { SnapshotStore } from '../../core/snapshot';
 import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/archive/unpacking';
+import { findStore, parsePart } from '../../core/snapshot/increments/backupParts';
 import { openSnapshot } from '../../core/snapshot/openSnapshot';
+import { type FileOpening, stepProgress } from './fileOpening';
+import { unpackStore } from './openStore';
 import { unpackKine } from './unpackKine';
 import { unpackArchivedSnapshot } from './unpackLog';
-import { type UnpackedSnapshot, type UnpackOptions, unpackSnapshot } from './unpackSnapshot';
-
-export interface FileOpening extends Pick<UnpackOptions, 'confirmSize'> {
-  /** The directory into which compressed files are unpacked. */
-  readonly unpackingDirectory: string;
-  readonly signal: AbortSignal;
-  /** Called with the share that is done, from 0 to 1, and what is being done. */
-  readonly onProgress?: (progress: { readonly share: number; readonly step: string }) => void;
-}
+import { type UnpackedSnapshot, unpackSnapshot } from './unpackSnapshot';
 
 export interface OpenedFile<Store> {
   readonly store: Store;
@@ -44,11 +40,16 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
 }
 
 /**
- * Returns a copy of the database in a file that is compressed, an archive, or of kine; undefined for any other file.
- * @throws EtcdscopeError the errors of `unpackSnapshot`, `unpackArchivedSnapshot` and `unpackKine`.
+ * Returns a copy of the database in a backup that is compressed, an archive, of kine, or a store of incremental backups; undefined for any
+ * other file.
+ * @throws EtcdscopeError the errors of `unpackSnapshot`, `unpackArchivedSnapshot`, `unpackKine` and `unpackStore`.
  */
 export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
   const { unpackingDirectory } = opening;
+  const store = await findStore(path);
+  if (store) {
+    return unpackStore(path, store, opening);
+  }
   const unpack = chooseUnpacker(await readFormat(path));
   if (!unpack) {
     return undefined;
@@ -66,11 +67,6 @@ function chooseUnpacker({ format, content }: PackedFormat) {
     return unpackKine;
   }
   return isCompressed(format) ? unpackSnapshot : undefined;
-}
-
-/** Returns the listener for a step that is the part of the whole between `from` and `to`. */
-export function stepProgress({ onProgress }: FileOpening, step: string, from = 0, to = 1): (share: number) => void {
-  return share => onProgress?.({ share: from + share * (to - from), step });
 }
 
 /**
@@ -91,9 +87,15 @@ export async function closeFile(
   await unpacked?.remove();
 }
 
-/** Replaces the path of the unpacked copy in an error with the path that the user knows. */
+/** Replaces the path of the unpacked copy in an error with the path that the user knows. A part of a store keeps its name. */
 export function withPath(error: unknown, path: string): unknown {
-  return isEtcdscopeError(error) && error.facts.path !== undefined
-    ? new EtcdscopeError(error.code, { ...error.facts, path }, { cause: error.cause })
-    : error;
+  if (!isEtcdscopeError(error) || error.facts.path === undefined) {
+    return error;
+  }
+  const part = parsePart(String(error.facts.path));
+  let known = path;
+  if (part && basename(part.path) !== basename(path)) {
+    known = join(parsePart(path) ? dirname(path) : path, basename(part.path));
+  }
+  return new EtcdscopeError(error.code, { ...error.facts, path: known }, { cause: error.cause });
 }

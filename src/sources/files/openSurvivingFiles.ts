@@ -1,11 +1,15 @@
 /** Finds the databases and logs in what a user names for a rebuild. Unlike a source, they need not be readable. */
+
+import { dirname } from 'node:path';
 import type { SurvivingFiles } from '../../capabilities/source';
 import { EtcdscopeError } from '../../core/base/errors';
 import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { endStoreAt, findStore, listParts, type Moment, parsePart } from '../../core/snapshot/increments/backupParts';
 import type { RebuildSource } from '../../core/snapshot/rebuild/rebuildSnapshot';
 import { openFileSource } from '../openFileSource';
-import { type FileOpening, unpackDatabase, withPath } from './openFile';
+import type { FileOpening } from './fileOpening';
+import { unpackDatabase, withPath } from './openFile';
 import { snapshotsIn } from './openLogFolder';
 import { temporaryParent } from './temporaryFolder';
 import { unpackLog } from './unpackLog';
@@ -22,22 +26,43 @@ export async function withSurvivingFiles<T>(
 ): Promise<T> {
   const opening = { signal, unpackingDirectory: await temporaryParent() };
   const unpacked: UnpackedSnapshot[] = [];
-  try {
-    const sources: RebuildSource[] = [];
-    for (const path of new Set(paths)) {
+  const open = async (moment?: Moment): Promise<SurvivingFiles> => {
+    const sources: (RebuildSource & { readonly backup: string | undefined })[] = [];
+    for (const name of omitEarlierParts([...new Set(paths)])) {
+      const store = moment && (await findStore(name));
+      const path = store ? endStoreAt(store, moment).end.path : name;
       const found = await sourcesIn(path, opening, unpacked).catch((error: unknown) => {
-        throw withPath(error, path);
+        throw withPath(error, name);
       });
-      sources.push(...found.map(source => ({ ...source, name: path })));
+      sources.push(...found.map(source => ({ ...source, name, backup: source.chain && path })));
     }
     const [first = '', ...logs] = sources.flatMap(({ log }) => log ?? []);
     const databases = sources.flatMap(({ log, database }) => (log === undefined && database) || []);
-    const openHistory = () =>
-      first ? openFileSource(first, { signal, logs, databases }) : openFileSource(databases[0] ?? '', { signal });
-    return await use({ sources, openHistory });
+    // Only the parts of a store have the times of their changes.
+    const alone = sources.find(({ backup }) => backup)?.backup ?? databases[0] ?? '';
+    const files: SurvivingFiles = {
+      sources,
+      openHistory: () =>
+        first ? openFileSource(first, { signal, logs, databases }) : openFileSource(alone, { signal }),
+      upTo: async later => (sources.some(({ chain }) => chain) ? open(later) : files),
+    };
+    return files;
+  };
+  try {
+    return await use(await open());
   } finally {
     await Promise.all(unpacked.map(each => each.remove()));
   }
+}
+
+/** An incremental backup stands for all parts before it, so those of one folder are one source. */
+function omitEarlierParts(paths: readonly string[]): readonly string[] {
+  const parts = listParts(paths);
+  const isBeforeOther = (path: string) => {
+    const own = parts.filter(part => dirname(part.path) === dirname(path));
+    return parsePart(path) !== undefined && own.some(({ isFull }) => !isFull) && own.at(-1)?.path !== path;
+  };
+  return paths.filter(path => !isBeforeOther(path));
 }
 
 /** Returns several for an archive that has snapshots beside a member. */
@@ -50,6 +75,10 @@ async function sourcesIn(
     unpacked.push(...(copy ? [copy] : []));
     return copy;
   };
+  if (await findStore(path)) {
+    const merged = keep(await unpackDatabase(path, opening));
+    return [{ database: merged?.path, chain: merged?.chain }];
+  }
   if ((await snapshotsIn(path)) !== undefined) {
     const { log, database } = await findMemberFiles(path);
     if (log === undefined && database === undefined) {

@@ -12,6 +12,7 @@ import {
   tooLarge,
   unpackError,
 } from '../../core/snapshot/archive/unpacking';
+import type { BackupChain } from '../../core/snapshot/increments/backupChain';
 import { digestBytes } from '../../core/snapshot/jobs/digest';
 import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
 import { openForReading } from '../../core/snapshot/openSnapshot';
@@ -41,6 +42,8 @@ export interface UnpackedSnapshot {
   readonly path: string;
   /** Present if it was made from the database of kine. */
   readonly kine?: KineOrigin;
+  /** Present if it was made from a store of incremental backups. */
+  readonly chain?: BackupChain | undefined;
   /**
    * Removes the copy synchronously, because a closing window does not wait. Throws if the operating system does not
    * delete open files.
@@ -52,8 +55,8 @@ export interface UnpackedSnapshot {
 /** The largest quota that etcd recommends, in bytes (server/storage/quota.go). Databases are rarely larger. */
 const maxUnconfirmedBytes = 8 * 1024 ** 3;
 
-/** Sources: https://zlib.net/zlib_tech.html; RFC 8878, with 4 bytes for a block. They limit the size to which a file can unpack. */
-const maxCompressionRatios = { gzip: 1032, zstd: 32_768 };
+/** Sources: https://zlib.net/zlib_tech.html; RFC 8878, with 4 bytes for a block; 4,096 bytes for 12 bits of LZW. They limit the size to which a file can unpack. */
+const maxCompressionRatios = { gzip: 1032, zstd: 32_768, lzw: 2731 };
 
 /**
  * Maximum number of bytes after a database that are unpacked as well, so that they can be reported. A copy from a data
@@ -68,7 +71,7 @@ const spaceCheckInterval = 64 * 1024 ** 2;
 const chunkBytes = 256 * 1024;
 
 /**
- * Unpacks a gzip, zlib or zstd file into a separate directory below `parent`. Removes everything if that fails.
+ * Unpacks a gzip, zlib, LZW or zstd file into a separate directory below `parent`. Removes everything if that fails.
  * @throws EtcdscopeError `snapshot.unreadable`; `snapshot.notDatabase` as soon as the first pages are unpacked and are
  *   not those of a database; `snapshot.notUnpacked` with facts `path` and `reason`: `damaged`, `tooLarge` (with
  *   `limit`), `noSpace`, or an errno code; `cancelled`, also if the user does not want a database of this size.
@@ -104,7 +107,8 @@ export async function unpackSnapshot(
  */
 async function unpackInto(target: FileHandle, path: string, directory: string, options: UnpackOptions): Promise<void> {
   const { signal, onProgress, maxBytes = maxUnpackedBytes } = options;
-  const format = (await readFormat(path)).format === 'zstd' ? 'zstd' : 'gzip';
+  const { format: found } = await readFormat(path);
+  const format = found === 'zstd' || found === 'lzw' ? found : 'gzip';
   const { handle, size } = await openForReading(path);
   const packed = handle.createReadStream();
   // Leaving the loop early ends both streams. Their errors are thrown in the loop.

@@ -62,7 +62,7 @@ function marksOf(connection: Connection): string[] {
           ...(problemsOf(source.file).length > 0 ? [l10n.t('incomplete')] : []),
           ...(isIncompleteAt(source.file, browsedRevision ?? lastRevision) ? [l10n.t('keys can be missing')] : []),
           l10n.t('revisions {0} to {1}', revisionIn(connection, firstRevision), revisionIn(connection, lastRevision)),
-          source.file.report.isFromBackups ? l10n.t('incremental backups') : l10n.t('write-ahead log'),
+          source.file.report.chain ? l10n.t('incremental backups') : l10n.t('write-ahead log'),
         ];
       }
       const { file: store, integrity } = source?.kind === 'snapshot' ? source : {};
@@ -199,9 +199,9 @@ function logNotes(log: WriteAheadLog, textOf: (revision: bigint) => string): str
 function describeMissingKeys({ isIncomplete, completeSince, report }: WriteAheadLog): string[] {
   if (isIncomplete) {
     return [
-      report.isFromBackups
+      report.chain
         ? l10n.t(
-            'Keys that were last written before these backups are missing, because there is no full backup beside them. Copy it into the same folder, without a missing file in between, then open this file again.',
+            'Keys that were last written before these backups are missing, because there is no full backup beside them. Copy it into the same folder, then open this file again.',
           )
         : l10n.t(
             'Keys that were last written before the log begins are missing, unless the log changes them. To add them, open an older snapshot or the log of another member, then open this log again.',

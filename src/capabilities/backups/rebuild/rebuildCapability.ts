@@ -4,8 +4,9 @@ import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
-import { parseRevision, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
+import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
 import type { SurvivingFiles } from '../../source';
+import { findUsersFrom, listFaults } from './backupFaults';
 import { type RebuildButton, type Rebuilt, rebuildView } from './rebuildView';
 
 export type { Rebuilt };
@@ -28,8 +29,10 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
   needs: 'survivingFiles',
   effect: 'writesFile',
   input,
-  run: async (survivingFiles, given, { signal, progress }) => {
+  run: async (all, given, { signal, progress }) => {
+    const survivingFiles = await narrowToMoment(all, given.at);
     const moment = given.at === undefined ? undefined : await resolveMoment(survivingFiles, given.at, signal);
+    const faults = await listFaults(survivingFiles.sources, signal);
     const account = await rebuildSnapshot(survivingFiles.sources, {
       path: given.file,
       replacesFile: given.overwrite,
@@ -42,18 +45,30 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
       signal,
       onProgress: progress,
     });
+    const usersFrom = account.usersFrom ?? findUsersFrom(survivingFiles.sources, account);
     return {
       path: given.file,
       knownAt: moment?.time,
       sources: survivingFiles.sources.map(({ name }) => name),
-      isCertain: isCertain(account),
       ...account,
+      usersFrom,
+      faults,
+      isCertain: isCertain({ ...account, usersFrom }) && faults.length === 0,
     };
   },
   report: rebuildView,
   fails: result => !result.isCertain,
   formats: [jsonFormat(l10n.t('the account, with the keys that are not certain'))],
 };
+
+function narrowToMoment(files: SurvivingFiles, text: string | undefined): SurvivingFiles | Promise<SurvivingFiles> {
+  const revision = parseRevision(text ?? '');
+  if (revision !== undefined) {
+    return files.upTo({ revision });
+  }
+  const time = parseTime(text ?? '');
+  return time === undefined ? files : files.upTo({ time });
+}
 
 async function resolveMoment(
   survivingFiles: SurvivingFiles,

@@ -33,6 +33,8 @@ export interface Rebuilt extends RebuildAccount {
   /** Their names, by the numbers that the account uses. */
   readonly sources: readonly string[];
   readonly isCertain: boolean;
+  /** Why a backup among them is not usable as it is, as sentences. */
+  readonly faults?: readonly string[];
   /** If a time was asked for: when the revision is last known to have been the current one, in milliseconds since 1970. */
   readonly knownAt?: number | undefined;
 }
@@ -248,6 +250,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
     isUnrelated ? (sources[source] ?? []) : [],
   );
   return [
+    ...(rebuilt.faults ?? []).map(text => finding('bad', l10n.t('The backup is not usable as it is'), text)),
     log?.isOfRemovedMember === true &&
       finding(
         'bad',
@@ -354,7 +357,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
     assumedLeases > 0 &&
       finding(
         'warning',
-        l10n.t('Leases whose TTL is lost: {0}', numberText(assumedLeases)),
+        l10n.t('Leases whose TTL is unknown: {0}', numberText(assumedLeases)),
         l10n.t('They expire one hour after the restore.'),
       ),
   ];

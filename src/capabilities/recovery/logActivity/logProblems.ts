@@ -3,6 +3,7 @@ import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
 import { quoted } from '../../../report/keyInput';
 import { numberText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';
+import { describeLeftOut } from '../../leftOutParts';
 import type { FileSource } from '../../source';
 
 /**
@@ -45,9 +46,10 @@ export function problemsOf(log: WriteAheadLog): readonly string[] {
 }
 
 /** Returns the reasons that are in the files. */
-export function fileProblemsOf({ report: { gaps, problems } }: WriteAheadLog): readonly string[] {
+export function fileProblemsOf({ report: { gaps, problems, chain } }: WriteAheadLog): readonly string[] {
   const { corruptedDatabases, corruptedFiles, foreignDatabases, newerDatabases, omittedFiles } = problems;
   return [
+    ...(chain ? describeLeftOut(chain) : []),
     corruptedDatabases > 0 &&
       l10n.t(
         'A database of the member is corrupted, as after a copy while etcd wrote to it: keys can be missing, and others are estimates. Save a snapshot of the cluster, then copy the log again, and open the snapshot before the log.',

@@ -58,6 +58,7 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
     unreadablePages: l10n.t('⚠ The snapshot is corrupted: keys can be missing, outdated, or deleted long ago.'),
     corruptedLog: `⚠ ${gapSentence('corruptedLog')}`,
     endsEarly: `⚠ ${gapSentence('endsEarly')}`,
+    partsLeftOut: `⚠ ${gapSentence('partsLeftOut')}`,
     cutOff: l10n.t('⚠ The snapshot is incomplete: the file ends before its database does.'),
     wrongDigest: l10n.t('⚠ The snapshot does not match its SHA-256 digest: values can be corrupted.'),
   };

@@ -1,7 +1,10 @@
 /** What the names, the sizes and the first bytes of files show about backups. */
 
+import { dirname } from 'node:path';
 import { constants, unzipSync } from 'node:zlib';
+import { groupBy } from '../../base/collections';
 import { type FileFormat, formatOf } from '../archive/fileFormat';
+import { chooseParts, listEnds, listParts, parsePart } from '../increments/backupParts';
 
 /** Enough for the format of a file, also if it is packed with gzip. */
 export const headBytes = 1024;
@@ -36,6 +39,8 @@ export interface BackupRow extends Pick<StoredFile, 'location' | 'name' | 'bytes
   readonly state: FileState;
   /** Whether it is meant to be a backup. A log beside the backups is not, and only the content of an archive shows it. */
   readonly isBackup: boolean | 'perhaps';
+  /** The number of incremental backups that belong to it. `location` is then that of the last one. */
+  readonly increments?: number;
 }
 
 const backupEnding =
@@ -45,13 +50,20 @@ const unfinishedName = /\.(?:part|partial|tmp)(?:\.gz)?$|(?:^|\/)incomplete\.db$
 /** The second file of each backup of OpenShift. */
 const companionName = /(?:^|\/)static_kuberesources_[^/]*$/;
 
-/** Returns a row for each file, the newest first. */
-export function listBackupRows(files: readonly StoredFile[]): readonly BackupRow[] {
+/** Returns true for an incremental backup in a folder. Its name says enough, so a listing need not read it. */
+export function isListedIncrement({ location, isNamed }: Pick<StoredFile, 'location' | 'isNamed'>): boolean {
+  return !isNamed && parsePart(location)?.isFull === false;
+}
+
+/** Returns a row for each backup and for each other file, the newest first. */
+export function listBackupRows(all: readonly StoredFile[]): readonly BackupRow[] {
+  const files = all.filter(file => !isListedIncrement(file));
   const series = new Set(files.filter(({ head }) => peekFormat(head) === 'database').map(nameStem));
   const rows = files.map((file): BackupRow => {
     const { location, name, bytes, isNamed } = file;
     const state = judgeFile(file);
-    const isExpected = isNamed || backupEnding.test(name) || series.has(nameStem(file));
+    const isExpected =
+      isNamed || parsePart(name) !== undefined || backupEnding.test(name) || series.has(nameStem(file));
     const isOther = state === 'unfinished' || state === 'incremental' || companionName.test(name);
     const canBe = state === 'unread' || state === 'encrypted';
     return {
@@ -63,7 +75,23 @@ export function listBackupRows(files: readonly StoredFile[]): readonly BackupRow
       isBackup: !isOther && (isExpected || (canBe && 'perhaps')),
     };
   });
-  return rows.sort(newestFirst);
+  return addIncrements(rows, all).sort(newestFirst);
+}
+
+/** Adds the incremental backups to the row of their full one. Those without one get one row. */
+function addIncrements(rows: readonly BackupRow[], files: readonly StoredFile[]): BackupRow[] {
+  const byLocation = new Map(rows.map(row => [row.location, row]));
+  const listed = new Map(files.filter(({ isNamed }) => !isNamed).map(file => [file.location, file]));
+  for (const locations of groupBy([...listed.keys()], location => dirname(location)).values()) {
+    const parts = listParts(locations);
+    for (const end of listEnds(parts).filter(({ isFull }) => !isFull)) {
+      const [first = end, ...rest] = chooseParts({ parts, end });
+      const { name = '', bytes = 0 } = listed.get(first.path) ?? {};
+      const row = byLocation.get(first.path) ?? { name, bytes, state: 'incremental', isBackup: false };
+      byLocation.set(first.path, { ...row, location: end.path, time: end.savedAt, increments: rest.length });
+    }
+  }
+  return [...byLocation.values()];
 }
 
 /** A pipe has no time, and comes first. */
@@ -102,6 +130,8 @@ const containers: ReadonlySet<FileFormat | undefined> = new Set([
   'tar',
   'zip',
   'gzip',
+  'zlib',
+  'lzw',
   'zstd',
   'xz',
   'bzip2',
@@ -124,7 +154,7 @@ function judgeFile({ name, bytes, head, isNamed }: StoredFile): FileState {
     return 'encrypted';
   }
   if (format === 'increments') {
-    return 'incremental';
+    return isNamed ? 'unread' : 'incremental';
   }
   return containers.has(format) && !companionName.test(name) ? 'unread' : 'foreign';
 }

@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
-import { pipeline } from 'node:stream';
-import { createUnzip } from 'node:zlib';
 import { equalBytes } from '../../base/bytes';
+import { EtcdscopeError, hasCode } from '../../base/errors';
 import { isRecord } from '../../base/isRecord';
 import { openRegularFile } from '../../base/regularFile';
 import { count } from '../../base/shape';
 import { objectAt, tryParseJson } from '../../kubernetes/json';
+import { isUnsupported } from '../archive/fileFormat';
 import { notUnpacked } from '../archive/notUnpacked';
-import { readFormat, tooLarge, unpackError } from '../archive/unpacking';
+import { decompress, readFormat, tooLarge, unpackError } from '../archive/unpacking';
+import type { OmissionReason } from './backupChain';
 
 /** A change of a key, with the time at which the backup tool received it. */
 export interface IncrementEvent {
@@ -27,22 +28,42 @@ const maxFileBytes = 512 * 1024 * 1024;
 const digestBytes = 32;
 
 /**
- * Yields the events of an incremental backup of gardener/etcd-backup-restore: a JSON list, followed by its SHA-256 digest
- * (pkg/snapshot/snapshotter/snapshotter.go).
+ * Returns the events of an incremental backup of gardener/etcd-backup-restore: a JSON list, followed by its SHA-256 digest
+ * (pkg/snapshot/snapshotter/snapshotter.go). Their revisions ascend without a gap.
  * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked`.
  */
-export async function* readIncrement(path: string): AsyncGenerator<IncrementEvent, void> {
+export async function readIncrement(path: string): Promise<readonly IncrementEvent[]> {
   const bytes = await unpackIncrement(path);
   const list = bytes.subarray(0, Math.max(0, bytes.length - digestBytes));
   if (!equalBytes(createHash('sha256').update(list).digest(), bytes.subarray(list.length))) {
     throw notUnpacked('damaged', { path });
   }
+  const events: IncrementEvent[] = [];
   for (const event of eventsIn(list)) {
-    if (!event) {
+    const previous = events.at(-1)?.modRevision;
+    if (!event || (previous !== undefined && event.modRevision !== previous && event.modRevision !== previous + 1n)) {
       throw notUnpacked('damaged', { path });
     }
-    yield event;
+    events.push(event);
   }
+  return events;
+}
+
+/** Returns what an error says about a part of a backup; undefined if it is about this machine, such as a full disk. */
+export function classifyFailure(error: unknown): OmissionReason | undefined {
+  if (hasCode(error, 'file.unreadable', 'snapshot.unreadable')) {
+    return 'unreadable';
+  }
+  if (hasCode(error, 'snapshot.notDatabase')) {
+    return error.facts.format === undefined || error.facts.format === 'zeros' ? 'corrupted' : 'unreadable';
+  }
+  if (!hasCode(error, 'snapshot.notUnpacked')) {
+    return undefined;
+  }
+  if (error.facts.reason === 'damaged') {
+    return 'corrupted';
+  }
+  return error.facts.reason === 'tooLarge' ? 'unreadable' : undefined;
 }
 
 /** Yields the events of a JSON list; undefined for an object that is none, and for what is no list. */
@@ -63,14 +84,15 @@ function isWholeList(list: Buffer): boolean {
 
 async function unpackIncrement(path: string): Promise<Buffer> {
   const { format } = await readFormat(path);
+  if (isUnsupported(format)) {
+    throw new EtcdscopeError('snapshot.notDatabase', { path, format });
+  }
   const { handle } = await openRegularFile(path);
   const packed = handle.createReadStream({ autoClose: false });
   const chunks: Uint8Array[] = [];
   let length = 0;
   try {
-    const isPacked = format === 'gzip' || format === 'zlib';
-    const unpacked: AsyncIterable<Uint8Array> = isPacked ? pipeline(packed, createUnzip(), () => undefined) : packed;
-    for await (const chunk of unpacked) {
+    for await (const chunk of decompress(packed, format)) {
       chunks.push(chunk);
       length += chunk.length;
       if (length > maxFileBytes) {

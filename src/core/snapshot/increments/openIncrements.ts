@@ -3,23 +3,40 @@ import type { OpenFile } from '../../base/regularFile';
 import { namingPath } from '../indexedStore';
 import { type JobOptions, runInThread } from '../jobs/runJob';
 import { openForReading } from '../openSnapshot';
+import type { SnapshotDescription } from '../snapshotDescription';
 import { WriteAheadLog } from '../wal/writeAheadLog';
-import type { IncrementalBackup } from './findIncrements';
+import type { ChainPart } from './backupChain';
 
 export interface IncrementOptions extends JobOptions {
   /** An empty folder for the values, which only the user can read. It must remain until the log is closed. */
   readonly folder: string;
+  /** The path of a new file in that folder, to write the result as a snapshot too. */
+  readonly snapshot?: string | undefined;
+}
+
+export interface FullBackup {
+  readonly path: string;
+  /** The path of its database, which is not compressed. */
+  readonly database: string;
+  readonly description: SnapshotDescription;
+}
+
+export interface OpenedParts {
+  readonly full: FullBackup | undefined;
+  /** The paths of the incremental backups, oldest first. */
+  readonly increments: readonly string[];
+  /** Later full backups that could not be opened. */
+  readonly leftOut: readonly ChainPart[];
 }
 
 /**
  * Opens incremental backups like a write-ahead log, whose format differs, but which has the same: every change, in order.
- * @param backup `full` is a database that is not compressed.
  * @throws EtcdscopeError `snapshot.notUnpacked`, `snapshot.unreadable`, `file.unreadable`, `cancelled`.
  */
 export async function openIncrements(
   path: string,
-  { increments, full }: IncrementalBackup,
-  { folder, ...options }: IncrementOptions,
+  { increments, full, leftOut }: OpenedParts,
+  { folder, snapshot, ...options }: IncrementOptions,
 ): Promise<WriteAheadLog> {
   const opened: OpenFile[] = [];
   const release = async () => {
@@ -28,15 +45,18 @@ export async function openIncrements(
   const values = join(folder, 'values');
   return await namingPath(path, async () => {
     try {
-      const database = full === undefined ? undefined : await openForReading(full);
+      const database = full && (await openForReading(full.database));
       opened.push(...(database ? [database] : []));
       const file = database && { file: database.handle.fd, fileSize: database.size };
-      const { log, times } = await runInThread('increments', { increments, database: file, values, folder }, options);
+      const input = { increments, database: file, values, folder, snapshot };
+      const { log, times, recorded, chain: applied } = await runInThread('increments', input, options);
+      const parts = [...(full ? [{ path: full.path }] : []), ...applied.parts, ...leftOut];
+      const chain = { ...applied, parts, base: full?.description };
       const written = await openForReading(values);
       opened.push(written);
       const dated = times.map(({ revision, time }) => ({ revision, time: new Date(time) }));
       const files = { databases: database ? [database.handle] : [], segments: [written.handle] };
-      return new WriteAheadLog(path, log, files, { times: dated, omittedFiles: 0, isFromBackups: true }, release);
+      return new WriteAheadLog(path, log, files, { times: dated, omittedFiles: 0, chain, recorded }, release);
     } catch (error) {
       await release();
       throw error;

@@ -3,6 +3,7 @@ import { noValue } from '../../base/keyValue';
 import { createPrivateFile } from '../../base/regularFile';
 import { notUnpacked } from '../archive/notUnpacked';
 import { requireSpace, tooLarge } from '../archive/unpacking';
+import { scaled } from '../jobs/withProgress';
 import type { JobFile } from '../pages/fileReads';
 import { startFromDatabase } from '../wal/databaseStart';
 import { type LoggedDatabase, readLoggedDatabase } from '../wal/loggedDatabase';
@@ -10,7 +11,9 @@ import { buildRecordedIndex } from '../wal/recordedIndex';
 import { RecordedRows } from '../wal/recordedRows';
 import { Replay } from '../wal/replay';
 import type { ReplayedLog } from '../wal/replayLog';
-import { type IncrementEvent, readIncrement } from './incrementEvents';
+import type { BackupChain, ChainPart } from './backupChain';
+import { classifyFailure, type IncrementEvent, readIncrement } from './incrementEvents';
+import { fullSource, mergeIncrements } from './mergeIncrements';
 
 export interface IncrementFiles {
   /** The paths of incremental backups, oldest first. */
@@ -20,6 +23,8 @@ export interface IncrementFiles {
   /** The path of a new file for the values, in a folder that only the user can read. */
   readonly values: string;
   readonly folder: string;
+  /** The path of a new file in that folder, to write the result as a snapshot. */
+  readonly snapshot?: string | undefined;
 }
 
 /** A revision, and its time in milliseconds since 1970. */
@@ -30,7 +35,12 @@ export interface TimedRevision {
 
 export interface ReplayedIncrements {
   readonly log: ReplayedLog;
+  /** Some of `recorded`, at equal distances. */
   readonly times: readonly TimedRevision[];
+  /** For each of the last revisions its time in milliseconds since 1970, or NaN. */
+  readonly recorded: Float64Array;
+  /** Its parts are only the incremental backups. */
+  readonly chain: Omit<BackupChain, 'base'>;
 }
 
 /** In bytes: positions of values have 32 bits. */
@@ -41,11 +51,11 @@ const maxTimes = 4000;
 
 /**
  * Applies incremental backups to the full one before them, and indexes every change. Without a full one, keys that did not change are
- * missing.
- * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked`; for the database as `readLoggedDatabase`.
+ * missing. It ends before a backup that is corrupted, or that does not continue the one before it.
+ * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked` if there is nothing before such a backup; for the database as `readLoggedDatabase`.
  */
 export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<number, ReplayedIncrements> {
-  const { increments, database: file, folder } = files;
+  const { increments, database: file, folder, snapshot } = files;
   const rows = new RecordedRows();
   const replay = new Replay(rows, () => noValue);
   let database: LoggedDatabase | undefined;
@@ -54,35 +64,31 @@ export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<n
     if (!database) {
       throw notUnpacked('noSnapshot');
     }
-    yield* startFromDatabase(replay, { database, source: 1 });
+    yield* startFromDatabase(replay, { database, source: fullSource });
   }
   const times = new RevisionTimes();
   const values = new ValueFile(files.values, folder);
-  let first: bigint | undefined;
+  let chain: AppliedIncrements;
   try {
-    for (const [index, path] of increments.entries()) {
-      // A full backup can have more revisions than its name says, and incremental ones can overlap.
-      const known = database || index > 0 ? replay.revision : 0n;
-      for await (const event of readIncrement(path)) {
-        if (event.modRevision <= known) {
-          continue;
-        }
-        if (event.modRevision < replay.revision) {
-          throw notUnpacked('damaged', { path });
-        }
-        first ??= event.modRevision;
-        addEvent(replay, event, await values.add(event.value), database ? 2 : 1);
-        times.add(event);
-      }
-      yield (index + 1) / increments.length;
-    }
+    chain = yield* applyIncrements(increments, replay, { values, times, hasDatabase: database !== undefined });
     await values.flush();
+    if (snapshot !== undefined && database) {
+      await requireSpace(folder, (file?.fileSize ?? 0) + values.bytes);
+      const output = await createPrivateFile(snapshot);
+      try {
+        yield* scaled(mergeIncrements(replay, database, { output: output.fd, values: values.descriptor }), 1, 1);
+      } finally {
+        await output.close();
+      }
+    }
   } finally {
     await values.close();
   }
-  const compactRevision = database?.compactRevision ?? (first ?? 1n) - 1n;
+  const compactRevision = database?.compactRevision ?? (rows.count > 0 ? rows.at(0).revision : 1n) - 1n;
   return {
     times: times.list(),
+    recorded: Float64Array.from(times.ofEach),
+    chain: { ...chain, revision: replay.revision, keys: countKeys(replay) },
     log: {
       index: buildRecordedIndex(rows, replay.keys, { compactRevision, revision: replay.revision }),
       source: rows.source.slice(0, rows.count),
@@ -106,6 +112,57 @@ export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<n
       indexRevisions: [],
     },
   };
+}
+
+type AppliedIncrements = Pick<BackupChain, 'parts' | 'time' | 'missing'>;
+
+async function* applyIncrements(
+  paths: readonly string[],
+  replay: Replay,
+  { values, times, hasDatabase }: { values: ValueFile; times: RevisionTimes; hasDatabase: boolean },
+): AsyncGenerator<number, AppliedIncrements> {
+  const parts: ChainPart[] = [];
+  let time: number | undefined;
+  const endBefore = (index: number, missing?: BackupChain['missing']): AppliedIncrements => {
+    const rest = paths.slice(index).map((path): ChainPart => ({ path, leftOut: 'afterGap' }));
+    return { parts: [...parts, ...rest], time, missing };
+  };
+  for (const [index, path] of paths.entries()) {
+    const isStart = !hasDatabase && index === 0;
+    let all: readonly IncrementEvent[];
+    try {
+      all = await readIncrement(path);
+    } catch (error) {
+      const leftOut = classifyFailure(error);
+      if (!leftOut || isStart) {
+        throw error;
+      }
+      parts.push({ path, leftOut });
+      return endBefore(index + 1);
+    }
+    // A full backup can have more revisions than its name says, and incremental ones can overlap.
+    const events = isStart ? all : all.filter(({ modRevision }) => modRevision > replay.revision);
+    const first = events[0]?.modRevision ?? 0n;
+    if (!isStart && first > replay.revision + 1n) {
+      return endBefore(index, { from: replay.revision + 1n, to: first - 1n });
+    }
+    for (const event of events) {
+      addEvent(replay, event, await values.add(event.value), hasDatabase ? fullSource + 1 : 1);
+      times.add(event);
+      time = event.time;
+    }
+    parts.push({ path });
+    yield (index + 1) / paths.length;
+  }
+  return endBefore(paths.length);
+}
+
+function countKeys({ keys }: Replay): number {
+  let count = 0;
+  for (let key = 0; key < keys.table.count; key++) {
+    count += keys.rowOf(key) === undefined ? 0 : 1;
+  }
+  return count;
 }
 
 function addEvent(replay: Replay, event: IncrementEvent, position: number, source: number): void {
@@ -133,6 +190,15 @@ class ValueFile {
     private readonly path: string,
     private readonly folder: string,
   ) {}
+
+  get bytes(): number {
+    return this.end;
+  }
+
+  /** Valid after {@link flush}. */
+  get descriptor(): number {
+    return this.file?.fd ?? -1;
+  }
 
   /** Returns the position of the value. */
   async add(value: Uint8Array): Promise<number> {
@@ -162,12 +228,18 @@ class ValueFile {
   }
 }
 
-/** Keeps times at equal distances, however many there are. */
+/** Keeps the time of each revision, and a list of times at equal distances, however many there are. */
 class RevisionTimes {
+  readonly ofEach: number[] = [];
+  private lastRevision = 0n;
   private times: TimedRevision[] = [];
   private interval = 1000;
 
   add({ modRevision: revision, time }: IncrementEvent): void {
+    if (revision > this.lastRevision) {
+      this.ofEach.push(time ?? Number.NaN);
+      this.lastRevision = revision;
+    }
     const last = this.times.at(-1);
     if (time === undefined || (last && (time < last.time + this.interval || revision <= last.revision))) {
       return;

@@ -3,6 +3,7 @@ import { dirname, join, sep } from 'node:path';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../../base/errors';
 import { checkReplaceable, partialPath, removeWithProcess } from '../../base/partialFiles';
 import { createPrivateFile, fullPath, type OpenFile, openRegularFile, syncFolder } from '../../base/regularFile';
+import type { BackupChain } from '../increments/backupChain';
 import { namingPath } from '../indexedStore';
 import { type JobOptions, runInThread, runJob } from '../jobs/runJob';
 import type { KineOrigin } from '../kine/convertKine';
@@ -23,6 +24,8 @@ export interface RebuildSource {
   readonly log?: string | undefined;
   /** For a database that was made from that of kine, whose digest says nothing about the original. */
   readonly kine?: KineOrigin | undefined;
+  /** For a database that was made from a store of incremental backups. The same applies to its digest. */
+  readonly chain?: BackupChain | undefined;
 }
 
 export interface RebuildOptions
@@ -88,7 +91,7 @@ async function openSources(
     return { file: file.handle.fd, fileSize: file.size };
   };
   const [databases, logs]: [DatabaseFile[], LogOfSource[]] = [[], []];
-  for (const [source, { name, database, log, kine }] of sources.entries()) {
+  for (const [source, { name, database, log, kine, chain }] of sources.entries()) {
     if (database !== undefined) {
       const file = keep(await openForReading(database));
       const { digest } = await namingPath(name, () => runJob('digest', file, signal ? { signal } : {})).catch(
@@ -104,7 +107,7 @@ async function openSources(
         source,
         hasLog: log !== undefined,
         walFile: kine?.walFile,
-        digest: kine ? kineDigest : digest,
+        digest: kine ? kineDigest : (chain?.base?.digest ?? digest),
       });
     }
     if (log !== undefined) {
@@ -167,9 +170,12 @@ async function checkName(
 ): Promise<void> {
   const existing = await lstat(path).catch(() => undefined);
   const folder = `${await realpath(dirname(path))}${sep}`;
-  for (const { name, database, log } of sources) {
+  for (const { name, database, log, chain } of sources) {
     // Opening a source reports that it is missing.
-    const inputs = await Promise.all([name, database ?? name].map(each => stat(fullPath(each)).catch(() => undefined)));
+    const parts = chain?.parts.map(part => part.path) ?? [];
+    const inputs = await Promise.all(
+      [name, database ?? name, ...parts].map(each => stat(fullPath(each)).catch(() => undefined)),
+    );
     // etcd does not expect other files in its folders, and they are the evidence.
     const isInMember =
       log !== undefined &&

@@ -1,4 +1,5 @@
 import type { KeyRevision } from '../../keyspace/history/liveHistory';
+import type { BackupChain } from '../increments/backupChain';
 import { IndexedStore } from '../indexedStore';
 import { KeyIndex } from '../keyIndex/keyIndex';
 import type { EntryGap } from './logEntries';
@@ -14,8 +15,8 @@ export interface DatedRevision {
 
 /** How far a log reaches, and how reliable it is. */
 export interface LogReport {
-  /** True for incremental backups, which have the same content. */
-  readonly isFromBackups?: boolean;
+  /** Present for incremental backups, which have the same content. */
+  readonly chain?: BackupChain;
   /** The oldest and the newest readable revision. */
   readonly firstRevision: bigint;
   readonly lastRevision: bigint;
@@ -44,6 +45,8 @@ export interface LogReport {
 export class WriteAheadLog extends IndexedStore {
   protected readonly records: LoggedValues;
   readonly report: LogReport;
+  /** For each of the last revisions its time, or NaN. */
+  private readonly recorded: Float64Array;
 
   constructor(
     path: string,
@@ -52,18 +55,20 @@ export class WriteAheadLog extends IndexedStore {
     {
       times,
       omittedFiles,
-      isFromBackups = false,
-    }: Pick<LogReport, 'times' | 'isFromBackups'> & { readonly omittedFiles: number },
+      chain,
+      recorded = new Float64Array(0),
+    }: Pick<LogReport, 'times' | 'chain'> & { readonly omittedFiles: number; readonly recorded?: Float64Array },
     release: () => Promise<void>,
   ) {
     const index = new KeyIndex(log.index);
     super(path, index, release);
+    this.recorded = recorded;
     this.records = new LoggedValues(index, log, files);
     const [first, last] = [times[0], times.at(-1)];
     const firstChange = index.rowsUpTo(this.compactRevision);
     const likely = this.log.isLikely.subarray(firstChange).reduce((sum, flag) => sum + flag, 0);
     this.report = {
-      ...(isFromBackups && { isFromBackups }),
+      ...(chain && { chain }),
       firstRevision: this.compactRevision > 0n ? this.compactRevision : 1n,
       lastRevision: this.revision,
       ...(first && last && { from: first.time, to: last.time }),
@@ -74,6 +79,10 @@ export class WriteAheadLog extends IndexedStore {
       ...(log.unconfirmed && { unconfirmed: log.unconfirmed }),
       problems: { ...log.problems, omittedFiles },
     };
+  }
+
+  recordedTimeOf(revision: bigint): number | undefined {
+    return this.recorded[this.recorded.length - 1 - Number(this.revision - revision)] || undefined;
   }
 
   /** The ID of the cluster that wrote the log; 0n if unknown. */

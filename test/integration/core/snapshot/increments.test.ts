@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findIncrements } from '../../../../src/core/snapshot';
-import { openBackup } from '../../../../src/sources/files/openLogFolder';
+import { findStore } from '../../../../src/core/snapshot/increments/backupParts';
+import { openStore } from '../../../../src/sources/files/openStore';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 
 /** Writes the events of a real etcd as gardener/etcd-backup-restore does. */
@@ -40,9 +40,9 @@ describe('incremental backups', function () {
     return { etcdEvent: { kv }, time };
   };
   const open = async (path: string) => {
-    const found = await findIncrements(path);
+    const found = await findStore(path);
     assert.ok(found);
-    return { found, ...(await openBackup(path, found, parent, {})) };
+    return openStore(path, found, { unpackingDirectory: parent, signal: new AbortController().signal });
   };
 
   it('are applied to the full backup beside them, with their times', async () => {
@@ -65,8 +65,8 @@ describe('incremental backups', function () {
     const last = `${name('Incr', base + 3, base + 3)}.zlib`;
     await writeFile(last, deflateSync(incrementOf(second)));
     for (const path of [last, folder]) {
-      const { store, unpacked, found } = await open(path);
-      assert.equal(found.increments.length, 2);
+      const { store, unpacked } = await open(path);
+      assert.equal(store.report.chain?.parts.length, 3);
       assert.equal(store.revision, BigInt(base + 3));
       assert.equal(store.isIncomplete, false);
       const valueAt = async (key: string, revision?: bigint) => {
@@ -114,8 +114,9 @@ describe('incremental backups', function () {
       incrementOf(JSON.stringify([event]).slice(0, -2)),
       incrementOf([event, { ...event, etcdEvent: { kv: { ...event.etcdEvent.kv, mod_revision: 2 } } }]),
     ]) {
-      await writeFile(path, wrong);
-      await rejectsWith(open(path), 'snapshot.notUnpacked', { reason: 'damaged' });
+      const named = join(dirname(path), 'Incr-00000007-00000007-1766380000');
+      await writeFile(named, wrong);
+      await rejectsWith(open(named), 'snapshot.notUnpacked', { reason: 'damaged' });
     }
     assert.deepEqual(await readdir(parent), []);
   });

@@ -127,6 +127,7 @@ describe('snapshotStatus and describeSnapshot', () => {
       removedMembers: [0x1fn],
       leases: [{ id: 258n, timeToLive: 60n, remaining: 0n }],
       alarms: [{ memberId: 10276657743932975437n, alarm: 'NOSPACE' }],
+      invalidBuckets: [],
       isAuthEnabled: true,
       authRevision: 5n,
       users: ['root'],

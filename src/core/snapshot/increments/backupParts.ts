@@ -1,0 +1,112 @@
+/** A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which belong together. */
+
+import { readdir } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { fullPath } from '../../base/regularFile';
+import { readFormat } from '../archive/unpacking';
+
+/** Kind, first and last revision, and the time in seconds (pkg/types/snapstore.go, `GenerateSnapshotName`). The ending names the compression. */
+const partName = /^(Full|Incr)-(\d{8,18})-(\d{8,18})-(\d{1,12})(?:\.\w+)*$/;
+
+/** A file of a store, by its name. */
+export interface BackupPart {
+  readonly path: string;
+  readonly isFull: boolean;
+  readonly first: bigint;
+  readonly last: bigint;
+  /** When it was saved, in milliseconds since 1970. */
+  readonly savedAt: number;
+}
+
+/** The files of a store, by their last revisions, and the one with which a backup ends. */
+export interface BackupStore {
+  readonly parts: readonly BackupPart[];
+  readonly end: BackupPart;
+}
+
+/** A revision, or a time in milliseconds since 1970. */
+export type Moment = { readonly revision: bigint } | { readonly time: number };
+
+/** Returns undefined for a file with a different name. */
+export function parsePart(path: string): BackupPart | undefined {
+  const [, kind, first = '', last = '', seconds] = partName.exec(basename(path)) ?? [];
+  if (kind === undefined) {
+    return undefined;
+  }
+  return { path, isFull: kind === 'Full', first: BigInt(first), last: BigInt(last), savedAt: Number(seconds) * 1000 };
+}
+
+/** Returns the parts among some paths in their order. A full one comes after the incremental one that ends with the same revision. */
+export function listParts(paths: readonly string[]): readonly BackupPart[] {
+  return paths
+    .flatMap(path => parsePart(path) ?? [])
+    .sort((a, b) => Number(a.last - b.last) || Number(a.isFull) - Number(b.isFull) || a.savedAt - b.savedAt);
+}
+
+/**
+ * Returns the store in a folder, or that of an incremental backup; undefined for anything else, also for a full backup, which stands alone.
+ * It throws no file errors: opening the path reports them.
+ */
+export async function findStore(path: string): Promise<BackupStore | undefined> {
+  const inFolder = await readParts(path);
+  if (inFolder) {
+    const end = inFolder.at(-1);
+    return end && (inFolder.length > 1 || !end.isFull) ? { parts: inFolder, end } : undefined;
+  }
+  const named = parsePart(path);
+  if (named && !named.isFull) {
+    const parts = (await readParts(dirname(path))) ?? [];
+    const end = parts.find(part => basename(part.path) === basename(path));
+    return end ? { parts, end } : { parts: [named], end: named };
+  }
+  if ((await readFormat(path)).content !== 'increments') {
+    return undefined;
+  }
+  const renamed = { path, isFull: false, first: 0n, last: 0n, savedAt: 0 };
+  return { parts: [renamed], end: renamed };
+}
+
+async function readParts(folder: string): Promise<readonly BackupPart[] | undefined> {
+  const names = await readdir(fullPath(folder)).catch(() => undefined);
+  return names && listParts(names.map(name => join(folder, name)));
+}
+
+/**
+ * Returns the parts of the backup in order: the last full one, and all incremental ones from there to the end, also if one is missing
+ * between them. Without a full one, it returns those that lead to the end without a gap.
+ */
+export function chooseParts({ parts, end }: BackupStore): readonly BackupPart[] {
+  const earlier = parts.slice(0, parts.indexOf(end) + 1);
+  const fullAt = earlier.findLastIndex(({ isFull }) => isFull);
+  if (fullAt >= 0) {
+    return earlier.slice(fullAt);
+  }
+  // Backups that were saved twice overlap.
+  const start = earlier.findLastIndex(({ first }, index) => first > (earlier[index - 1]?.last ?? -2n) + 1n);
+  return earlier.slice(start);
+}
+
+/** Returns the store with the earliest end that reaches a moment, or as it is if none does. */
+export function endStoreAt(store: BackupStore, moment: Moment): BackupStore {
+  const { parts } = store;
+  const usable = parts.slice(
+    Math.max(
+      0,
+      parts.findIndex(({ isFull }) => isFull),
+    ),
+    parts.indexOf(store.end) + 1,
+  );
+  if ('revision' in moment) {
+    const exact = usable.find(({ isFull, last }) => isFull && last === moment.revision);
+    return { parts, end: exact ?? usable.find(({ last }) => last >= moment.revision) ?? store.end };
+  }
+  const at = usable.findIndex(({ savedAt }) => savedAt >= moment.time);
+  // A full backup does not record when its revisions were written.
+  const end = usable[at]?.isFull && at > 0 ? usable[at - 1] : usable[at];
+  return { parts, end: end ?? store.end };
+}
+
+/** Returns the last part of each backup: the one before each full backup, and the last of all. */
+export function listEnds(parts: readonly BackupPart[]): readonly BackupPart[] {
+  return parts.filter((_, index) => parts[index + 1]?.isFull ?? true);
+}
