@@ -36,7 +36,7 @@ export interface RepairRefusal {
     | 'stranger'
     | 'notGone'
     | 'notReplaceable'
-    | 'corruptedBackup'
+    | 'unusableBackup'
     | 'missingKeys'
     | 'readOnly'
     // An earlier repair is in the way.

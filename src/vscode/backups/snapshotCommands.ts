@@ -1,11 +1,17 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
-import { basename, dirname } from 'node:path';
+import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { FileSource } from '../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import { findIncrements } from '../../core/snapshot/increments/findIncrements';
+import {
+  type BackupPart,
+  chooseParts,
+  findStore,
+  listEnds,
+  parsePart,
+} from '../../core/snapshot/increments/backupParts';
 import { commands } from '../../manifest/commands';
 import { views } from '../../manifest/ids';
 import { isFile, type LogSources, sourceKind } from '../../report/connectionConfiguration';
@@ -192,9 +198,10 @@ export async function chooseSnapshot(
 
 /** Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them together. */
 async function offerLaterChanges(path: string): Promise<void> {
-  const backup = /^Full-/.test(basename(path)) ? await findIncrements(dirname(path)) : undefined;
-  const last = backup?.increments.at(-1);
-  if (backup?.full !== path || last === undefined) {
+  const parts = (parsePart(path) && (await findStore(dirname(path))))?.parts ?? [];
+  const isItsEnd = (end: BackupPart) => !end.isFull && chooseParts({ parts, end })[0]?.path === path;
+  const last = listEnds(parts).find(isItsEnd)?.path;
+  if (last === undefined) {
     return;
   }
   const open = l10n.t('Open With Later Changes');

@@ -5,12 +5,14 @@ import { mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:f
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import xxhash from 'xxhash-wasm';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd, withEtcd } from '../../support/etcd';
 import { withMcpServer } from '../../support/mcpClient';
+import { repositoryRoot } from '../../support/repositoryRoot';
 import { type SealedValues, sealedValues } from '../../support/sealedValues';
 
 const hour = 3_600_000;
@@ -103,7 +105,7 @@ describe('snapshot check @oldEtcd', function () {
     await expectOutput('snapshot check good.db', /^0 .*Not checked: Cluster, Encryption keys, CA and sa.key, Size/s);
     await expectOutput(
       `snapshot check good.db ${ofCluster()} --encryption-configuration token`,
-      /^0 .*has passed all checks/s,
+      /^0 .*✓ The newest backup is recent and intact.*No restore was tried/s,
     );
     await expectOutput('snapshot check good.db --endpoints 127.0.0.1:1', /^0 .*Cluster +\? Not checked/s);
     await expectOutput('snapshot check good.db --max-age 30m', /^1 .*too old.*by its content/s);
@@ -152,6 +154,24 @@ describe('snapshot check @oldEtcd', function () {
     await expectOutput('snapshot check good.db --encryption-configuration other-token', /^1 .*older token/s);
   });
 
+  it('decrypts as the API server does, only with the providers of each resource', async () => {
+    const [{ providers }] = JSON.parse(await readFile(sealed.file, 'utf8')).resources;
+    const cipher = providers.find((provider: object) => !('identity' in provider));
+    const expectKeys = async (resources: readonly object[], expected: RegExp) => {
+      const kind = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
+      await write('keys.json', JSON.stringify({ ...kind, resources }));
+      await expectOutput('snapshot check good.db --encryption-configuration keys.json', expected);
+    };
+    await expectKeys([{ resources: ['secrets'], providers: [cipher] }], /^0 .*The given keys decrypt/s);
+    await expectKeys([{ resources: ['configmaps'], providers: [cipher] }], /^1 .*cannot read it.*: one\./s);
+    await expectKeys([{ resources: ['secrets', 'namespaces'], providers: [cipher] }], /^1 .*identity \(namespaces\)/s);
+  });
+
+  it('takes the CA from the archive of k0s, and asks for no other copy', async () => {
+    const archive = join(repositoryRoot, 'test/fixtures/backups/k0s-backup.tar.gz');
+    await expectOutput(`snapshot check ${archive}`, /^1 .*The CA in its archive is not that of this backup/s);
+  });
+
   it('opens Secrets with a token or an archive, but not as an argument, and not for agents', async () => {
     await write(
       'static-pod-resources/kube-apiserver-pod-10/secrets/encryption-config/encryption-config',
@@ -177,7 +197,15 @@ describe('snapshot check @oldEtcd', function () {
     const { Zstd } = await import('@hpcc-js/wasm-zstd');
     const zstd = await Zstd.load();
     const packed = Buffer.concat([good.subarray(0, 10_000), good.subarray(10_000)].map(part => zstd.compress(part)));
+    // The fifth byte of a frame says that it ends with a checksum.
+    const withWrongChecksum = Buffer.concat([zstd.compress(good), Buffer.alloc(4)]);
+    withWrongChecksum.writeUInt8(withWrongChecksum.readUInt8(4) | 4, 4);
+    const checksum = Buffer.alloc(8);
+    checksum.writeBigUInt64LE((await xxhash()).h64Raw(good));
+    const withChecksum = Buffer.concat([withWrongChecksum.subarray(0, -4), checksum.subarray(0, 4)]);
     for (const [line, input, expected] of [
+      ['snapshot check -', withChecksum, /^0 .*is intact/s],
+      ['snapshot check -', withWrongChecksum, /^1 .*not usable/s],
       ['snapshot check -', packed, /^0 .*is intact/s],
       ['snapshot check -', packed.subarray(0, -20), /^1 .*not usable/s],
       ['list /registry/ --snapshot -', packed, /^0 .*secrets/s],

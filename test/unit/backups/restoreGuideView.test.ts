@@ -51,7 +51,7 @@ describe('a restore plan in words', () => {
     const cluster = { name: 'production', revision: 2460n, hasQuorum: true, isOther: false, members };
     assert.match(textOf({ cluster }), /▲ 'production' still works: it probably needs no restore/);
     assert.match(textOf({ cluster }), /The 1,000 revisions that production has written since/);
-    assert.match(textOf({ description: { ...description, digest: 'wrong' } }), /✕ The snapshot is corrupted/);
+    assert.match(textOf({ fault: 'The digest is wrong.' }), /✕ The backup is not usable.*The digest is wrong/s);
   });
 
   it('has a command for each member, which raises the revision above all that clients have seen', () => {

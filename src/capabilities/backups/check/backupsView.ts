@@ -85,7 +85,12 @@ export function judgeBackups(survey: BackupSurvey): Verdict {
   const notChecked = l10n.t('Not checked: {names}.', { names: unknown.map(({ id }) => checkNames()[id]).join(', ') });
   return goodIfSeen(
     unknown.length === 0,
-    { sentence: l10n.t('The newest backup has passed all checks'), detail: `${labelBackup(newest, survey)}.` },
+    newest.checks.some(({ id }) => id === 'drill')
+      ? { sentence: l10n.t('The newest backup has passed all checks'), detail: `${labelBackup(newest, survey)}.` }
+      : {
+          sentence: l10n.t('The newest backup is recent and intact'),
+          detail: `${labelBackup(newest, survey)}. ${l10n.t('No restore was tried: a drill does that.')}`,
+        },
     {
       // A job that relies on these must be able to notice that they no longer run.
       level: unknown.some(({ id }) => id === 'drill' || id === 'age') ? 'warning' : 'information',
@@ -171,7 +176,10 @@ function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection<
   const table = buildTable(rows, [
     {
       title: l10n.t('Name'),
-      cell: ({ location, name }) => [{ code: shortened(locations.length > 1 ? location : name) }],
+      cell: ({ location, name, increments }) => [
+        { code: shortened(locations.length > 1 ? location : name) },
+        ...(increments ? [` ${l10n.t('+ {0} incremental', numberText(increments))}`] : []),
+      ],
     },
     { title: l10n.t('Time'), cell: ({ time }) => (time === undefined ? '' : utcTimeText(time)) },
     { title: l10n.t('Size'), cell: ({ bytes }) => (areFiles ? bytesText(bytes) : ''), isNumber: true },

@@ -3,7 +3,7 @@ import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/configuration/bootstrapData';
 import { collectMembers } from '../../../core/health/members/collectMembers';
-import { readAtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
+import type { BackupChain } from '../../../core/snapshot/increments/backupChain';
 import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
 import { keysText, numberText, shortened } from '../../../report/messageText';
@@ -13,66 +13,58 @@ import { namespaceKeys } from '../../knownRegistries';
 import { findRelation } from '../../sameCluster';
 import type { SnapshotSource } from '../../source';
 import { findMissingKeys } from '../restoreGuide/snapshotNeeds';
-import { statusReport } from '../status/statusReport';
 import type { BackupCheck, BackupStorage, Examination, Expectations, Judgment } from './backupAccess';
 import { type BackupContent, inspectBackup } from './inspectBackup';
+import { type JudgedBackup, judgeBackup } from './judgeBackup';
 import { judgeFailure } from './judgeFailure';
-import { judgeSavedPki } from './savedPki';
+import { judgeSavedPki, type PkiFiles } from './savedPki';
 
 /** A cluster rarely doubles between two backups. */
 const minShareOfKeys = 0.5;
 
+/** What a backup has beside its database. */
+export interface BackupExtras {
+  readonly chain: BackupChain | undefined;
+  /** The CA and its keys, if its archive has them, as that of k0s does. */
+  readonly ownPki: PkiFiles | undefined;
+}
+
 /** Runs all checks that require the content of a backup, except the drill. @throws EtcdscopeError if the file cannot be read. */
 export async function examineBackup(
   backup: SnapshotSource,
+  { chain, ownPki }: BackupExtras,
   expected: Expectations,
   storage: BackupStorage,
   signal: AbortSignal,
-): Promise<Examination & Pick<BackupContent, 'description'>> {
-  const content = await inspectBackup(backup, signal);
-  const { description } = content;
-  const integrity: BackupCheck = { id: 'integrity', ...judgeIntegrity(backup, description) };
-  if (integrity.level === 'bad') {
-    return { description, checks: [integrity] };
+): Promise<Examination & Pick<JudgedBackup, 'description'>> {
+  const { path, kine } = backup.file;
+  const { description, checks: judged, fault } = await judgeBackup({ path, kine, chain }, { signal });
+  if (fault?.id === 'integrity') {
+    return { description, checks: judged, time: chain?.time };
   }
+  const content = await inspectBackup(backup, signal);
   const judges: { readonly [Id in BackupCheck['id']]?: () => Promise<Judgment | undefined> } = {
-    cluster: () => judgeCluster(backup, content, expected, signal),
+    cluster: () => judgeCluster(backup, description, content, expected, signal),
     size: () => judgeKeyCount(description, expected, signal),
     release: async () => (backup.file.kine ? undefined : judgeRelease(description, expected)),
-    alarms: async () => judgeAlarms(description),
     encryption: () => judgeEncryption(backup, content, expected),
     pki: async () =>
       content.hasKubernetes
-        ? ((await judgeToken(backup, expected)) ?? judgeSavedPki(content, expected.pki, storage, signal))
+        ? ((await judgeToken(backup, expected)) ?? judgeSavedPki(content, expected.pki ?? ownPki, storage, signal))
         : undefined,
   };
-  const checks = [integrity];
+  const checks = [...judged];
   for (const [id, judge] of Object.entries(judges)) {
     const judgment = await judge().catch(error => judgeFailure('unknown', error));
     checks.push(...(judgment ? [{ id: id as BackupCheck['id'], ...judgment }] : []));
   }
-  return { description, checks, time: (await timeOfRevision(backup.reader, backup.file.revision, { signal }))?.from };
-}
-
-function judgeIntegrity({ file: { kine } }: SnapshotSource, description: SnapshotDescription): Judgment {
-  const { level, sentence, detail } = statusReport({ name: '', path: '', isChanged: false, kine }, description).verdict;
-  if (level === 'bad') {
-    return { level, sentence: `${sentence}.` };
-  }
-  if (kine || description.digest !== 'absent') {
-    return { level: level === 'information' ? 'warning' : level, sentence: `${sentence}. ${detail}`.trim() };
-  }
-  // A copy of a database ends with a whole page. Padding, as on a tape, hides the digest of a snapshot.
-  return {
-    level: description.fileSize % description.pageSize === 0 ? 'warning' : 'bad',
-    sentence: l10n.t(
-      'The file does not end with a digest, so its values are not verified. etcdutl restores it only with --skip-hash-check.',
-    ),
-  };
+  const time = chain?.time ?? (await timeOfRevision(backup.reader, backup.file.revision, { signal }))?.from;
+  return { description, checks, time };
 }
 
 async function judgeCluster(
   backup: SnapshotSource,
+  { members: saved }: SnapshotDescription,
   content: BackupContent,
   { cluster }: Expectations,
   signal: AbortSignal,
@@ -101,7 +93,6 @@ async function judgeCluster(
     };
   }
   const { members } = await collectMembers(cluster.store, { isBrief: true, signal });
-  const saved = content.description.members;
   if (members.length === 0 || saved.length === 0) {
     return { level: 'unknown', sentence: l10n.t('The members cannot be compared.') };
   }
@@ -119,10 +110,7 @@ async function judgeKeyCount(
   { cluster }: Expectations,
   signal: AbortSignal,
 ): Promise<Judgment | undefined> {
-  if (keys === 0) {
-    return { level: 'bad', sentence: l10n.t('It has no keys.') };
-  }
-  if (typeof cluster !== 'object') {
+  if (keys === 0 || typeof cluster !== 'object') {
     return undefined;
   }
   const { count } = await cluster.wholeReader.range({ ...prefixRange(emptyBytes), countOnly: true }, { signal });
@@ -149,43 +137,22 @@ function judgeRelease(description: SnapshotDescription, { cluster }: Expectation
     : { level: 'good', sentence: l10n.t('etcd {0} restores it. An older release may not.', release) };
 }
 
-function judgeAlarms({ alarms }: SnapshotDescription): Judgment {
-  const names = [...new Set(alarms.map(({ alarm }) => alarm))].filter(name => name !== 'NONE');
-  if (names.includes('CORRUPT')) {
-    return {
-      level: 'bad',
-      sentence: l10n.t(
-        'It carries the alarm CORRUPT, so it can have the data of a member that differed from the others.',
-      ),
-    };
-  }
-  return names.length > 0
-    ? {
-        level: 'warning',
-        sentence: l10n.t(
-          'It carries the alarm {0}, which blocks writes after a restore with etcdutl. etcdscope repair disarms it.',
-          shortened(names.join(', ')),
-        ),
-      }
-    : { level: 'good', sentence: l10n.t('It carries no alarm.') };
-}
-
 async function judgeEncryption(
   { reader }: SnapshotSource,
   { samples, hasKubernetes }: BackupContent,
   { keyFile }: Expectations,
 ): Promise<Judgment | undefined> {
-  if (samples.size === 0) {
-    return hasKubernetes
-      ? { level: 'good', sentence: l10n.t('It requires no keys: nothing in it is encrypted.') }
-      : undefined;
+  const names = samples.keyNames.map(shortened).join(', ');
+  const withoutKeys: Judgment = { level: 'good', sentence: l10n.t('It requires no keys: nothing in it is encrypted.') };
+  if (!names && !hasKubernetes) {
+    return undefined;
   }
-  const names = [...samples.keys()].map(shortened).join(', ');
   if (keyFile === undefined) {
-    return {
-      level: 'unknown',
-      sentence: l10n.t('It requires these keys: {0}. Give your saved copy with --encryption-configuration.', names),
-    };
+    const sentence = l10n.t(
+      'It requires these keys: {0}. Give your saved copy with --encryption-configuration.',
+      names,
+    );
+    return names ? { level: 'unknown', sentence } : withoutKeys;
   }
   try {
     const missing = await findMissingKeys(samples, await readConfiguration(keyFile, reader));
@@ -193,15 +160,18 @@ async function judgeEncryption(
       return {
         level: 'bad',
         sentence: l10n.t(
-          'The given keys do not decrypt it. Missing, or with a different secret: {0}.',
+          'With the given configuration, the API server cannot read it. Missing, or with a different secret: {0}.',
           missing.map(shortened).join(', '),
         ),
       };
     }
   } catch (error) {
-    return judgeFailure('bad', error);
+    return names ? judgeFailure('bad', error) : withoutKeys;
   }
-  return [...samples.values()].flat().some(({ value }) => readAtRestNames(value)?.provider === 'kms')
+  if (!names) {
+    return withoutKeys;
+  }
+  return samples.hasKms
     ? {
         level: 'unknown',
         sentence: l10n.t(
@@ -211,7 +181,7 @@ async function judgeEncryption(
       }
     : {
         level: 'good',
-        sentence: l10n.t('The given keys decrypt the oldest and the newest value of each key: {0}.', names),
+        sentence: l10n.t('The given keys decrypt the oldest and the newest value of each resource: {0}.', names),
       };
 }
 

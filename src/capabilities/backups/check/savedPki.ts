@@ -2,7 +2,8 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
-import { readSmallFiles } from '../../../core/snapshot/archive/smallFiles';
+import { readSmallEntries, readSmallFiles } from '../../../core/snapshot/archive/smallFiles';
+import { archiveEntries } from '../../../core/snapshot/archive/unpackLogFiles';
 import { peekFormat } from '../../../core/snapshot/backups/backupRows';
 import { shortened } from '../../../report/messageText';
 import type { BackupStorage, Judgment } from './backupAccess';
@@ -14,10 +15,19 @@ const pkiFile = /(?:^|(?<!(?:^|\/)etcd)\/)(?:ca\.crt|ca\.key|sa\.key)$/;
 const maxReads = 20;
 const maxBytes = 16 * 1024 ** 2;
 
-/** @param location A folder or a tar archive with a copy of /etc/kubernetes/pki, or a folder of such copies. */
+/** By their paths. */
+export type PkiFiles = ReadonlyMap<string, Buffer>;
+
+/** Returns the CA and its keys in the archive of a backup; undefined if it has none. @throws what `unpackError` translates. */
+export async function readOwnPki(archive: string): Promise<PkiFiles | undefined> {
+  const files = await readSmallEntries(archiveEntries(archive), pkiFile);
+  return [...files.keys()].some(path => path.endsWith('ca.key')) ? files : undefined;
+}
+
+/** @param location A folder or a tar archive with a copy of /etc/kubernetes/pki, a folder of such copies, or what the backup itself has. */
 export async function judgeSavedPki(
   content: BackupContent,
-  location: string | undefined,
+  location: string | PkiFiles | undefined,
   storage: BackupStorage,
   signal: AbortSignal,
 ): Promise<Judgment> {
@@ -27,6 +37,9 @@ export async function judgeSavedPki(
       sentence: l10n.t('New machines require them. Name your saved copy of /etc/kubernetes/pki with --pki.'),
     };
   }
+  if (typeof location !== 'string') {
+    return judgeFiles(content, location, l10n.t('its archive'));
+  }
   try {
     return judgeFiles(content, await readPkiFiles(location, storage, signal), shortened(location));
   } catch (error) {
@@ -34,7 +47,7 @@ export async function judgeSavedPki(
   }
 }
 
-function judgeFiles(content: BackupContent, files: ReadonlyMap<string, Buffer>, location: string): Judgment {
+function judgeFiles(content: BackupContent, files: PkiFiles, location: string): Judgment {
   const folders = [...files.keys()].filter(path => path.endsWith('ca.crt')).map(path => path.replace(/ca\.crt$/, ''));
   const own = folders.filter(folder => !isOtherAuthority(content, String(files.get(`${folder}ca.crt`))));
   if (folders.length > 0 && own.length === 0) {
@@ -56,11 +69,11 @@ function judgeFiles(content: BackupContent, files: ReadonlyMap<string, Buffer>, 
     ? {
         level: 'unknown',
         sentence: l10n.t(
-          '{0} has a CA with its key, and an sa.key. The backup does not show whether they are its own.',
+          'A CA with its key, and an sa.key, are in {0}. The backup does not show whether they are its own.',
           location,
         ),
       }
-    : { level: 'good', sentence: l10n.t('{0} has the CA of this backup with its key, and an sa.key.', location) };
+    : { level: 'good', sentence: l10n.t('The CA of this backup with its key, and an sa.key, are in {0}.', location) };
 }
 
 function listLacking(read: (name: string) => Buffer | string): readonly string[] {
@@ -77,11 +90,7 @@ function listLacking(read: (name: string) => Buffer | string): readonly string[]
   });
 }
 
-async function readPkiFiles(
-  location: string,
-  storage: BackupStorage,
-  signal: AbortSignal,
-): Promise<ReadonlyMap<string, Buffer>> {
+async function readPkiFiles(location: string, storage: BackupStorage, signal: AbortSignal): Promise<PkiFiles> {
   const { files } = await storage.list(location, signal);
   const wanted = files.filter(
     ({ name, head, bytes }) => bytes <= maxBytes && (pkiFile.test(name) || peekFormat(head) === 'tar'),

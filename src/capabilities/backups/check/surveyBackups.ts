@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode, throwIfUnexpected } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { FileFormat } from '../../../core/snapshot/archive/fileFormat';
+import { isUnsupported } from '../../../core/snapshot/archive/fileFormat';
 import {
   type BackupRow,
   type FileState,
@@ -151,25 +151,20 @@ async function examineRow(
   } catch (error) {
     throwIfUnexpected(error, 'cancelled');
     const { reason, format } = error.facts;
-    const isUnsupported = unsupportedFormats.has(format);
-    const isForeign = reason === 'noSnapshot' || (error.code === 'snapshot.notDatabase' && !isUnsupported);
+    const isForeign = reason === 'noSnapshot' || (error.code === 'snapshot.notDatabase' && !mayBeIntact(format));
     // A full disk or a lost connection says nothing about the backup.
-    const isCorrupted = reason === 'damaged' || hasCode(error, 'snapshot.damaged', 'snapshot.noKeyBucket');
+    const isCorrupted =
+      reason === 'damaged' || reason === 'noFullBackup' || hasCode(error, 'snapshot.damaged', 'snapshot.noKeyBucket');
     return isForeign && row.isBackup === 'perhaps'
       ? undefined
       : only(judgeFailure(isForeign || isCorrupted ? 'bad' : 'unknown', error));
   }
 }
 
-const unsupportedFormats: ReadonlySet<unknown> = new Set<FileFormat>([
-  'xz',
-  'bzip2',
-  'lz4',
-  '7z',
-  'zstd',
-  'log',
-  'sqlite',
-]);
+/** A window of zstd can be too large, and a log or the database of a different program is no damaged snapshot. */
+function mayBeIntact(format: unknown): boolean {
+  return isUnsupported(format) || format === 'zstd' || format === 'log' || format === 'sqlite';
+}
 
 export function describeFileState(state: FileState): string {
   return {
@@ -180,7 +175,7 @@ export function describeFileState(state: FileState): string {
     unreadable: l10n.t('The file cannot be read by this user.'),
     foreign: l10n.t('The file is not a snapshot of etcd.'),
     unfinished: l10n.t('The file is still being written, or was abandoned.'),
-    incremental: l10n.t('The file is an incremental backup.'),
+    incremental: l10n.t('The file is an incremental backup, without the full one before it.'),
   }[state];
 }
 

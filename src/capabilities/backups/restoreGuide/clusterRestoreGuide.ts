@@ -1,6 +1,7 @@
 /** The facts that a restore plan is printed from. */
 
 import type { System } from '../../../core/nodes/nodeSetup';
+import type { BackupChain } from '../../../core/snapshot/increments/backupChain';
 import type { SnapshotDescription, SnapshotStatus } from '../../../core/snapshot/snapshotDescription';
 import type { SnapshotMember } from '../../../core/snapshot/survey/fileFacts';
 
@@ -38,6 +39,10 @@ export interface ClusterRestoreGuide {
   readonly isPlainFile: boolean;
   /** Of a data directory, only what the snapshot will have that is rebuilt from it. */
   readonly description: SnapshotDescription | RebuiltDescription;
+  /** Why a backup cannot be restored, as sentences. */
+  readonly fault?: string | undefined;
+  /** Only for a store of incremental backups. */
+  readonly chain?: BackupChain | undefined;
   /** Only for a data directory. */
   readonly isCertain?: boolean;
   readonly isOfKine?: boolean;

@@ -11,7 +11,6 @@ import { systems } from '../../../core/nodes/nodeSetup';
 import { findMemberFiles } from '../../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
-import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
 import { type RebuildSource, rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import { findRelease } from '../../../core/snapshot/survey/fileFacts';
@@ -20,6 +19,7 @@ import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { namespaceKeys, storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
+import { judgeBackup } from '../check/judgeBackup';
 import { filesOf } from '../rebuild/earlierMoment';
 import type { ClusterRestoreGuide, DamagedCluster } from './clusterRestoreGuide';
 import { restoreGuideView } from './restoreGuideView';
@@ -83,7 +83,7 @@ export const restoreGuideCapability: Capability<
 
 /**
  * Returns the plan for restoring a cluster, completed with the name, the format and the content of a snapshot or a data directory.
- * @throws EtcdscopeError `input.wrongSource` for incremental backups; the errors of `describeSnapshot` and `rebuildSnapshot`.
+ * @throws EtcdscopeError the errors of `judgeBackup` and `rebuildSnapshot`.
  */
 async function prepareRestoreGuide(
   source: FileSource,
@@ -102,22 +102,27 @@ async function prepareRestoreGuide(
       ? (await storesKubernetes(reader)) === true
       : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     madeAt: Date.now(),
-    keyNames: samples && [...samples.keys()],
+    keyNames: samples?.keyNames,
     missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile, reader)) : [],
   };
+  const chain = source.kind === 'wal' ? source.file.report.chain : undefined;
   // The database of a member is older than its log, and the plan moves it aside.
-  if (source.kind === 'wal' || memberPart.test(path)) {
+  if (!chain && (source.kind === 'wal' || memberPart.test(path))) {
     return { ...common, ...(await planForMember(source, path, options)) };
   }
   const { format, content } = await readFormat(path);
+  const kine = source.kind === 'snapshot' ? source.file.kine : undefined;
+  const { description, fault } = await judgeBackup({ path: file.path, kine, chain }, options);
   return {
     ...common,
-    description: await describeSnapshot(file.path, options),
+    description,
+    fault: fault?.sentence,
+    chain,
     folder: dirname(path),
     fileName: basename(path),
     sources: [path],
     isPlainFile: format === content && content === 'database',
-    ...(source.file.kine && { isOfKine: true }),
+    ...(kine && { isOfKine: true }),
   };
 }
 
@@ -130,9 +135,6 @@ async function planForMember(
   options: JobOptions,
 ): Promise<Pick<ClusterRestoreGuide, 'description' | 'folder' | 'fileName' | 'sources' | 'isPlainFile' | 'isCertain'>> {
   const files = await findMemberFiles(source.file.path.replace(memberPart, ''));
-  if (source.kind === 'wal' && source.file.report.isFromBackups) {
-    throw new EtcdscopeError('input.wrongSource', { needs: 'snapshot', name: source.configuration.name });
-  }
   const others = filesOf(source.configuration)
     .slice(1)
     .map(other => resolve(fullPath(other)));

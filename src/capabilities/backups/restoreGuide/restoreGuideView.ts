@@ -15,7 +15,6 @@ import {
   type ReportSection,
   type ReportView,
 } from '../../../report/reportView';
-import { isCutOff } from '../status/statusReport';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 import { chooseMembers, labelMember, restoreSections } from './restoreSections';
 import { describeSystem } from './systemTexts';
@@ -102,6 +101,10 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
         'The snapshot has an alarm, with which the cluster would refuse writes. The first step disarms it: {0}.',
         listed(description.alarms.map(({ alarm }) => alarm)),
       ),
+    plan.chain?.time !== undefined &&
+      l10n.t(
+        'Incremental backups record no users, roles or TTLs. A lease that was granted after the full backup expires one hour after the restore.',
+      ),
     description.downgradeTarget && l10n.t('A downgrade is enabled in the snapshot. The first step cancels it.'),
     (hasKubernetes || isPlainEtcd) && describeSystem(system).needs,
   ];
@@ -137,7 +140,7 @@ export function missingKeysText(names: readonly string[]): Omit<ReportView['verd
 
 /** Returns what to say instead of steps, which would stop the cluster for a restore that then fails. */
 function refusal({
-  description,
+  fault,
   folder,
   fileName,
   isOfKine,
@@ -149,11 +152,6 @@ function refusal({
       sections: [],
     };
   }
-  const fault =
-    'damage' in description &&
-    (isCutOff(description)
-      ? 'cutOff'
-      : description.damage.unreadablePages > 0 || description.digest === 'wrong' || description.extraBytes > 0);
   if (!fault) {
     return undefined;
   }
@@ -165,14 +163,10 @@ function refusal({
     commands: [`etcdscope snapshot rebuild rebuilt.db --from ${shellWord(`${folder}/${fileName}`)}`],
     action: { id: 'rebuildSnapshot', label: l10n.t('Rebuild Snapshot…') },
   };
-  const verdict =
-    fault === 'cutOff'
-      ? {
-          sentence: l10n.t('The snapshot is incomplete'),
-          detail: l10n.t('The file ends before its database does, as after an interrupted backup.'),
-        }
-      : { sentence: l10n.t('The snapshot is corrupted'), detail: l10n.t('etcdutl refuses to restore this file.') };
-  return { verdict: { level: 'bad', ...verdict }, sections: [{ title: l10n.t('Next'), findings: [finding] }] };
+  return {
+    verdict: { level: 'bad', sentence: l10n.t('The backup is not usable'), detail: fault },
+    sections: [{ title: l10n.t('Next'), findings: [finding] }],
+  };
 }
 
 function authSection(): ReportSection {

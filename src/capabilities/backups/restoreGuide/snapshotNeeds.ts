@@ -1,64 +1,137 @@
 /** What a cluster must have before it can serve a snapshot. */
 
 import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { getOrCreate, groupBy } from '../../../core/base/collections';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
+import {
+  type EncryptionConfiguration,
+  type GroupResource,
+  groupResourceText,
+  resourceOfKey,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
+import { candidatesFor, keysOfResource } from '../../../core/encryption/keyCandidates';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../../core/keyspace/walkValues';
 import { readAtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
+import { firstNames } from '../../../report/messageText';
+import { knownRegistries } from '../../knownRegistries';
 
 /** A rotation leaves two or three. */
 const maxKeyNames = 20;
+const maxNamedResources = 3;
 
 /** The further API servers of OpenShift keep their keys in Secrets, which are in the snapshot. */
 const openShiftPrefix = bytesFromText('/openshift.io/');
 
-/** By the name of a key of an EncryptionConfiguration. If its secret was ever replaced, one of the two values shows it. */
-export type EncryptedSamples = ReadonlyMap<string, readonly [oldest: KeyValue, newest: KeyValue]>;
+/** Bytes. Real samples take a few megabytes. */
+const maxSampleBytes = 512 * 1024 ** 2;
+/** A cluster has a few hundred resources. */
+const maxSamples = 20_000;
 
-/** Reads all values. */
+/** The values of one resource that are stored in the same way. */
+interface Sample {
+  /** Undefined if their keys do not show it. */
+  readonly resource: GroupResource | undefined;
+  /** Undefined for plaintext. */
+  readonly keyName: string | undefined;
+  /** The oldest and the newest, if they are encrypted. If the secret of a key was ever replaced, one of the two shows it. */
+  readonly values: KeyValue[];
+}
+
+export interface EncryptedSamples {
+  /** The keys of an EncryptionConfiguration that are in use. */
+  readonly keyNames: readonly string[];
+  readonly hasKms: boolean;
+  readonly samples: readonly Sample[];
+}
+
+/** Reads all values. @throws EtcdscopeError `snapshot.tooLarge`; any error of the reader. */
 export async function sampleEncryptedValues(
   reader: KeyspaceReader,
   signal: AbortSignal | undefined,
 ): Promise<EncryptedSamples> {
-  const samples = new Map<string, readonly [KeyValue, KeyValue]>();
+  const samples = new Map<string, Sample>();
+  const keyNames = new Set<string>();
+  let hasKms = false;
+  let bytes = 0;
+  await knownRegistries(reader);
   for await (const { keyValues } of reader.scan?.({ signal }) ?? walkValues(reader, [new Uint8Array(0)], { signal })) {
     for (const keyValue of keyValues) {
-      const name = readAtRestNames(keyValue.value)?.keyName;
-      if (
-        !name ||
-        startsWithBytes(keyValue.key, openShiftPrefix) ||
-        (!samples.has(name) && samples.size >= maxKeyNames)
-      ) {
+      const label = readAtRestNames(keyValue.value);
+      const keyName = label?.keyName;
+      const resource = resourceOfKey(keyValue.key, reader.etcdPrefixes);
+      const isOmitted = keyName ? !keyNames.has(keyName) && keyNames.size >= maxKeyNames : label || !resource;
+      if (isOmitted || startsWithBytes(keyValue.key, openShiftPrefix)) {
         continue;
       }
-      // The next page of a scan overwrites this one.
-      const copy = () => ({ ...keyValue, key: new Uint8Array(keyValue.key), value: new Uint8Array(keyValue.value) });
-      const [oldest, newest] = samples.get(name) ?? [copy(), copy()];
-      samples.set(name, [
-        keyValue.modRevision < oldest.modRevision ? copy() : oldest,
-        keyValue.modRevision > newest.modRevision ? copy() : newest,
-      ]);
+      const id = `${resource && groupResourceText(resource)} ${label?.provider} ${keyName}`;
+      const sample = getOrCreate(samples, id, () => ({ resource, keyName, values: [] }));
+      if (keyName) {
+        keyNames.add(keyName);
+        hasKms ||= label.provider === 'kms';
+        bytes += keepIfOutermost(sample.values, keyValue);
+      }
+      if (bytes > maxSampleBytes || samples.size > maxSamples) {
+        throw new EtcdscopeError('snapshot.tooLarge', { limit: maxSamples });
+      }
     }
   }
-  return samples;
+  return { keyNames: [...keyNames], hasKms, samples: [...samples.values()] };
 }
 
-/** Returns the names of the keys that a configuration lacks, or has with a different secret. It asks no KMS plugin. */
+/** Returns by how many bytes the values have grown. */
+function keepIfOutermost(values: KeyValue[], keyValue: KeyValue): number {
+  const [oldest, newest] = values;
+  const { modRevision } = keyValue;
+  const place = !oldest || modRevision < oldest.modRevision ? 0 : 1;
+  if (place === 1 && newest && modRevision <= newest.modRevision) {
+    return 0;
+  }
+  const before = values[place]?.value.length ?? 0;
+  // The next page of a scan overwrites this one.
+  values[place] = { ...keyValue, key: new Uint8Array(keyValue.key), value: new Uint8Array(keyValue.value) };
+  values[1] ??= values[place];
+  return keyValue.value.length - before;
+}
+
+/**
+ * Returns what a configuration lacks, or has with a different secret, for an API server to read the samples: names of keys, and `identity`
+ * for plaintext. If other resources are readable with it, a name is followed by those that are not. It asks no KMS plugin.
+ */
 export async function findMissingKeys(
-  samples: EncryptedSamples,
+  { samples }: EncryptedSamples,
   configuration: EncryptionConfiguration,
 ): Promise<readonly string[]> {
-  const isReadable = ({ key, value }: KeyValue) =>
-    decryptAtRest(key, value, configuration).then(
+  const missing: string[] = [];
+  for (const [keyName, own] of groupBy(samples, sample => sample.keyName)) {
+    const areReadable = await Promise.all(own.map(sample => isReadable(sample, configuration)));
+    const unreadable = own.filter((_, index) => !areReadable[index]);
+    const resources = unreadable.flatMap(({ resource }) => (resource ? groupResourceText(resource) : []));
+    if (keyName !== undefined && unreadable.length === own.length) {
+      missing.push(keyName);
+    } else if (unreadable.length > 0) {
+      missing.push(`${keyName ?? 'identity'} (${firstNames(resources, maxNamedResources)})`);
+    }
+  }
+  return missing;
+}
+
+/** An API server tries only the providers of the resource. */
+async function isReadable(
+  { resource, keyName, values }: Sample,
+  configuration: EncryptionConfiguration,
+): Promise<boolean> {
+  const own = keysOfResource(configuration, resource);
+  if (keyName === undefined) {
+    return own.hasIdentity;
+  }
+  const canDecrypt = ({ key, value }: KeyValue) =>
+    decryptAtRest(key, value, configuration, { resource }).then(
       ({ authenticated, looksStored }) => authenticated || looksStored,
       (error: unknown) => !hasCode(error, 'encryption.keyMissing', 'encryption.decryptionFailed'),
     );
-  const missing: string[] = [];
-  for (const [name, values] of samples) {
-    missing.push(...((await Promise.all(values.map(isReadable))).every(Boolean) ? [] : [name]));
-  }
-  return missing;
+  const hasProviders = !resource || values.every(({ value }) => candidatesFor(own.candidates, value).length > 0);
+  return hasProviders && (await Promise.all(values.map(canDecrypt))).every(Boolean);
 }

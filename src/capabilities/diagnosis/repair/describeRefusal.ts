@@ -185,10 +185,10 @@ export function describeRefusal(
           'Check that the disks are mounted, and name all members with --ssh. If the data is lost, --from requires a backup of this cluster.',
         ),
       ];
-    case 'corruptedBackup':
+    case 'unusableBackup':
       return [
-        l10n.t('The backup {0} is corrupted or incomplete', names),
-        l10n.t('Use a different one, or check what etcdscope snapshot rebuild can save of it.'),
+        l10n.t('The backup {0} is not usable', names),
+        `${given || l10n.t('It is corrupted or incomplete.')} ${l10n.t('Use a different one, or restore what etcdscope snapshot rebuild can save of it.')}`,
       ];
     case 'missingKeys':
       return [`${subject}: ${missingKeysText(all).sentence}`, missingKeysText(all).detail];

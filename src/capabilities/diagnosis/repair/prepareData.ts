@@ -4,6 +4,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { throwIfUnexpected } from '../../../core/base/errors';
+import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { findEncryptionConfiguration } from '../../../core/nodes/drivers/controlPlaneSteps';
 import { writeScript } from '../../../core/nodes/nodeScript';
@@ -20,6 +21,7 @@ import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot'
 import type { ReportFinding } from '../../../report/reportView';
 import { withoutButtons } from '../../../report/reportView';
 import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBackup';
+import { findUsersFrom, listFaults } from '../../backups/rebuild/backupFaults';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
 import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
 import { timeOfRevision } from '../../history/revisionTimes';
@@ -41,10 +43,15 @@ export async function prepareBackup(
 ): Promise<RebuiltData | RepairRefusal> {
   const { access, signal } = session;
   return access.withSurvivingFiles([path], signal, async survivingFiles => {
+    const [fault] = await listFaults(survivingFiles.sources, signal);
+    if (fault) {
+      return { ...refuse('unusableBackup', path), subject: fault };
+    }
     const account = await rebuildSnapshot(survivingFiles.sources, { signal });
+    // A data directory has only this judgment.
     const isCorrupted = account.databases.some(({ digest, isCorrupted }) => digest === 'wrong' || isCorrupted);
     return isCorrupted
-      ? refuse('corruptedBackup', path)
+      ? refuse('unusableBackup', path)
       : writeData(session, survey, survivingFiles, account, (await stat(path)).mtimeMs);
   });
 }
@@ -133,6 +140,7 @@ async function writeData(
     }
     const { sections } = rebuildView({
       ...account,
+      usersFrom: account.usersFrom ?? findUsersFrom(survivingFiles.sources, account),
       path: undefined,
       knownAt: undefined,
       sources: names,
@@ -143,7 +151,7 @@ async function writeData(
       (await checkEncryptionKeys(session, apiServers, samples)) ?? {
         file,
         minRevision: BigInt(account.revision) + bump,
-        needs: { bytes: (await stat(file)).size, release: account.release, keyNames: [...samples.keys()] },
+        needs: { bytes: (await stat(file)).size, release: account.release, keyNames: samples.keyNames },
         kept: {
           revision: account.revision,
           keys: account.keys.total,
@@ -180,15 +188,27 @@ async function checkEncryptionKeys(
   apiServers: readonly Machine[],
   samples: EncryptedSamples,
 ): Promise<RepairRefusal | undefined> {
-  for (const { node } of samples.size > 0 ? apiServers : []) {
+  for (const { node } of apiServers) {
     const shell = await openShell(node.host);
     const read = await shell.run(writeScript(node, '', [...findEncryptionConfiguration, 'cat "$keys"']));
-    const missing = read.isSuccess
-      ? await findMissingKeys(samples, parseEncryptionConfiguration(read.output))
-      : [...samples.keys()];
+    const configuration = read.isSuccess ? parseIfRequired(read.output, samples) : undefined;
+    const missing = configuration ? await findMissingKeys(samples, configuration) : samples.keyNames;
     if (missing.length > 0) {
       return { ...refuse('missingKeys', ...missing), subject: node.host };
     }
   }
   return undefined;
+}
+
+/** A configuration that etcdscope cannot read must not keep a backup without encrypted values from being restored. */
+function parseIfRequired(text: string, { keyNames }: EncryptedSamples): EncryptionConfiguration | undefined {
+  try {
+    return parseEncryptionConfiguration(text);
+  } catch (error) {
+    throwIfUnexpected(error);
+    if (keyNames.length > 0) {
+      throw error;
+    }
+    return undefined;
+  }
 }

@@ -145,6 +145,11 @@ export function snapshotTexts(): ErrorTexts<'snapshot' | 'log'> {
               '{path} contains no database of etcd. It can be another part of a backup, such as certificates or manifests: choose the file with the snapshot.',
               { path },
             );
+          case 'noFullBackup':
+            return l10n.t(
+              '{path} has only changes, and no full backup is beside it. Copy the file Full-… before it into the same folder.',
+              { path },
+            );
           case 'severalSnapshots':
             return l10n.t(
               '{path} contains several snapshots. Open the one that you need. If they are in an archive, unpack it first.',
