@@ -33,6 +33,8 @@ export function pause(milliseconds: number, signal: AbortSignal | undefined): Pr
 export interface MemberCallOptions extends CallOptions {
   /** The time limit for the whole call, including the connection setup. After it, `call.timeout` is thrown. */
   readonly timeoutMilliseconds: number;
+  /** Milliseconds that it can take in addition, as long as its connection delivers data. */
+  readonly transferMilliseconds?: number;
 }
 
 /**

@@ -1,10 +1,12 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
 
 import { Client, type ClientOptions, connectivityState, type Metadata, type ServiceError } from '@grpc/grpc-js';
+import { getOrCreate } from '../base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from '../base/onAbort';
 import { withSignal } from './abort';
 import type { Endpoint } from './endpoint';
+import { Link, pingInterval } from './link';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { explainRefusal, reach } from './reach';
 import { MemberCredentials } from './tls/memberCredentials';
@@ -22,6 +24,7 @@ export interface ChannelOptions {
 
 export interface UnaryCall extends EncodedRequest {
   readonly metadata: Metadata;
+  /** The call can take longer while its connection delivers data. */
   readonly timeoutMilliseconds: number;
   readonly signal?: AbortSignal;
 }
@@ -33,6 +36,7 @@ export class MemberChannel {
   private closeReason: EtcdscopeError | undefined;
   /** Functions that each cancel one pending call. */
   private readonly cancels = new Set<() => void>();
+  private readonly links = new WeakMap<Client, Link>();
 
   constructor(
     readonly endpoint: Endpoint,
@@ -64,6 +68,7 @@ export class MemberChannel {
    */
   unary(client: Client, call: UnaryCall): Promise<Uint8Array> {
     throwIfAborted(call.signal);
+    const link = this.linkOf(client);
     return new Promise((resolve, reject) => {
       const pending = client.makeUnaryRequest<Uint8Array, Uint8Array>(
         call.path,
@@ -75,7 +80,8 @@ export class MemberChannel {
         (error: ServiceError | null, answer?: Uint8Array) => {
           this.cancels.delete(cancel);
           forget();
-          clearTimeout(timer);
+          clearTimer();
+          endCall();
           if (call.signal?.aborted) {
             reject(new EtcdscopeError('cancelled', { endpoint: this.endpoint.url }));
           } else if (isTimedOut) {
@@ -94,7 +100,8 @@ export class MemberChannel {
       const cancel = () => pending.cancel();
       // Not gRPC's own deadline: gRPC sends that to the server, which can then return any error shortly before it.
       let isTimedOut = false;
-      const timer = setTimeout(() => {
+      const endCall = link.beginCall();
+      const clearTimer = link.setTimeout(() => {
         isTimedOut = true;
         cancel();
       }, call.timeoutMilliseconds);
@@ -116,10 +123,13 @@ export class MemberChannel {
       ...call,
       onEnd: error => {
         this.cancels.delete(cancel);
+        endCall();
         call.onEnd(error);
       },
     });
+    const endCall = this.linkOf(client).beginCall();
     const cancel = () => {
+      endCall();
       stream.cancel();
       call.onEnd(this.closedError());
     };
@@ -128,6 +138,7 @@ export class MemberChannel {
       ...stream,
       cancel: () => {
         this.cancels.delete(cancel);
+        endCall();
         stream.cancel();
       },
     };
@@ -149,6 +160,10 @@ export class MemberChannel {
       cancel();
     }
     this.hangUp();
+  }
+
+  private linkOf(client: Client): Link {
+    return getOrCreate(this.links, client, () => new Link(() => undefined));
   }
 
   private async connect(): Promise<Client> {
@@ -181,6 +196,7 @@ export class MemberChannel {
     const failing = new AbortController();
     const security = new MemberCredentials(target, tls, failing.signal);
     const client = createClient(target, this.options, security);
+    this.links.set(client, new Link(() => security.lastSocket));
     const giveUp = () => {
       client.close();
       failing.abort();
@@ -274,10 +290,9 @@ function createClient(
     // The number of bytes in flight. With HTTP/2's default of 64 KiB, a large response over a connection with high
     // latency would wait for a round trip after each 64 KiB. Each stream that its consumer pauses can buffer this much.
     'grpc-node.flow_control_window': 16 * 1024 * 1024,
-    // In milliseconds. Detects a member that hangs during a long call. etcd refuses pings less than 5 s apart
-    // (etcd-io/etcd, server/embed/config.go, DefaultGRPCKeepAliveMinTime).
-    'grpc.keepalive_time_ms': 10_000,
-    'grpc.keepalive_timeout_ms': 5000,
+    // A ping makes a living member send bytes. `Link` judges those, because gRPC would give up on an answer that waits behind data.
+    'grpc.keepalive_time_ms': pingInterval,
+    'grpc.keepalive_timeout_ms': 2 ** 31 - 1,
     'grpc.initial_reconnect_backoff_ms': 250,
     'grpc.max_reconnect_backoff_ms': 2000,
   };

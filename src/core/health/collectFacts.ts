@@ -1,7 +1,7 @@
 import { bytesFromText } from '../base/bytes';
 import { throwIfAborted } from '../base/errors';
 import type { EtcdReader } from '../etcd';
-import { withinDeadline } from '../etcd/abort';
+import { type MemberCallOptions, withinDeadline } from '../etcd/abort';
 import type { MemberStatus } from '../etcd/clusterMessages';
 import { copyKeyspace } from '../keyspace/copiedKeyspace';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
@@ -14,8 +14,9 @@ import {
   hashMembers,
   type MemberStanding,
 } from './clusterFacts';
-import { type HealthFacts, known, notAsked, settleAsFact } from './healthFacts';
+import { type Fact, type HealthFacts, known, notAsked, settleAsFact } from './healthFacts';
 import { type SampledKeyspace, sampleKeyspace, type UnsampledKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
+import type { SamplingOptions } from './kubernetes/sampling';
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline, type DeadlineOptions, sleep } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
@@ -77,11 +78,21 @@ export async function collectFacts(store: EtcdReader, options: CollectFactsOptio
     if (options.skipsKeys) {
       return { reader };
     }
-    const copy = isLight ? undefined : await copyIfSmall(reader, status.value, asking);
+    if (isLight) {
+      return sampleKeyspace(reader, deadline, signal, { maxBytes: maxLightBytes });
+    }
+    const { value: copy, problem } = await copyIfSmall(reader, status.value, asking);
     if (copy) {
       options.onCopy?.(copy);
+      return sampleKeyspace(copy, deadline, signal);
     }
-    return sampleKeyspace(copy ?? reader, deadline, signal, isLight ? maxLightBytes : undefined);
+    // What the member has already sent of the copy would be in the way of the Secrets.
+    const separate = problem?.code === 'call.timeout' ? store.memberAccess.openConnection(endpoint) : undefined;
+    const forSecrets = allowForTransfer(
+      separate?.reader ?? (each => store.memberAccess.reader(endpoint, each)),
+      asking,
+    );
+    return sampleKeyspace(reader, deadline, signal, { forSecrets }).finally(() => separate?.close());
   };
   let sampling: Promise<SampledKeyspace | UnsampledKeyspace> | undefined;
   const surveying = surveyMembers(store, {
@@ -171,7 +182,7 @@ export async function collectKineFacts(
   const [status, oldest, sampled] = await Promise.all([
     settleAsFact(store.status({ signal })),
     settleAsFact(oldestRevision(store, key, currentRevision, { signal })),
-    skipsKeys ? { reader: store } : sampleKeyspace(store, deadline, signal, isLight ? maxLightBytes : undefined),
+    skipsKeys ? { reader: store } : sampleKeyspace(store, deadline, signal, isLight ? { maxBytes: maxLightBytes } : {}),
   ]);
   const absent = notAsked('notWanted');
   const facts: HealthFacts = {
@@ -193,23 +204,42 @@ export async function collectKineFacts(
   return withKeyspace(facts, sampled, signal);
 }
 
+/** Milliseconds. At 250 kB/s, that is enough for all Secrets that are checked, beside the other reads. */
+const maxTransferOfSecrets = 45_000;
+/** Milliseconds in which a link that is in use delivers something. */
+const minAnswerTime = 1000;
+
+/** Returns how to read the Secrets beyond the deadline, as long as the link delivers data: one in plaintext is the worst finding. */
+function allowForTransfer(
+  openReader: (options: () => MemberCallOptions) => KeyspaceReader,
+  { deadline, signal }: DeadlineOptions,
+): SamplingOptions['forSecrets'] {
+  const transfer = new Deadline(deadline.left + maxTransferOfSecrets);
+  const reader = openReader(() => ({
+    timeoutMilliseconds: Math.max(deadline.left, minAnswerTime),
+    transferMilliseconds: transfer.left,
+    signal,
+  }));
+  return { reader, isOver: () => transfer.hasPassed };
+}
+
 /** If the link is too narrow for the copy, the rest of the time is enough for samples. */
 const shareForCopy = 0.3;
 
-/** Returns undefined if the keyspace is large, or could not be read in time. @throws {EtcdscopeError} `cancelled`. */
+/** The value is undefined if the keyspace is large. @throws {EtcdscopeError} `cancelled`. */
 async function copyIfSmall(
   reader: KeyspaceReader,
   status: MemberStatus | undefined,
   { deadline, signal }: DeadlineOptions,
-): Promise<KeyspaceReader | undefined> {
+): Promise<Fact<KeyspaceReader | undefined>> {
   if (!status?.databaseSizeInUse || status.leader === 0n) {
-    return undefined;
+    return known(undefined);
   }
   const timeoutMilliseconds = Math.ceil(deadline.left * shareForCopy);
   const copying = withinDeadline('', { timeoutMilliseconds, signal }, limited =>
     copyKeyspace(reader, status.databaseSizeInUse, { signal: limited }),
   );
-  return (await settleAsFact(copying)).value;
+  return settleAsFact(copying);
 }
 
 /** Requests facts about the whole cluster from one member. */

@@ -19,6 +19,9 @@ export interface KeyspaceReader {
   /** When revisions were written; only for a live cluster. */
   readonly clock?: RevisionClock | undefined;
 
+  /** Returns when a revision was written, in milliseconds since 1970, if the file records that. Only incremental backups do. */
+  recordedTimeOf?(revision: bigint): number | undefined;
+
   /**
    * The prefixes of the API servers that are known to use this store, see `EtcdPrefixes`. All readers of a store share one set, which grows
    * when a search finds more. A reader that wraps a different one must pass it on.

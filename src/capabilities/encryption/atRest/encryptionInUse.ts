@@ -6,7 +6,7 @@ import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../../core/keyspace/walkValues';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
-import { registryOfKey } from '../../../core/kubernetes/registryPath';
+import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */
@@ -23,12 +23,10 @@ export async function isEncryptionInUse(
   key: Uint8Array,
   encryption?: Encryption,
 ): Promise<boolean> {
-  const { namespace, name } = describeStoredKey(key, reader.etcdPrefixes) ?? {};
-  if (name === undefined) {
+  const directory = findResourceDirectory(key, reader.etcdPrefixes);
+  if (!directory) {
     return false;
   }
-  const path = namespace === undefined ? name : `${namespace}/${name}`;
-  const directory = key.subarray(0, key.length - Buffer.byteLength(path));
   const label = bytesFromText(
     encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
   );
@@ -42,6 +40,16 @@ export async function isEncryptionInUse(
   // Without any object, the namespaces show whether a wildcard encrypts all resources.
   const ofNamespaces = hasMatch(reader, bytesFromText(`${registry}/namespaces/`), isMatch);
   return (await ofNamespaces.catch(error => throwUnless(error, 'auth.permissionDenied'))) === true;
+}
+
+/** Returns the prefix of all objects of the resource of a key; undefined if the key is not that of an object. */
+export function findResourceDirectory(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Uint8Array | undefined {
+  const { namespace, name } = describeStoredKey(key, etcdPrefixes) ?? {};
+  if (name === undefined) {
+    return undefined;
+  }
+  const path = namespace === undefined ? name : `${namespace}/${name}`;
+  return key.subarray(0, key.length - Buffer.byteLength(path));
 }
 
 /** Returns undefined for an empty directory. */

@@ -163,6 +163,16 @@ export class MemberAccess {
     return this.roundTrips.time(endpoint, () => this.call(endpoint, statusMethod, undefined, options));
   }
 
+  /** Returns a separate connection to a member, on which no other data is in the way. The caller closes it. */
+  openConnection(endpoint: string) {
+    const channel = this.newChannel(this.endpointOf(endpoint));
+    return {
+      status: (options: MemberCallOptions) => this.call(endpoint, statusMethod, undefined, options, channel),
+      reader: (options: () => MemberCallOptions) => this.reader(endpoint, options, channel),
+      close: () => channel.close(),
+    };
+  }
+
   /** Returns the member list, as known to this member. */
   members(endpoint: string, options: MemberCallOptions): Promise<Members> {
     return this.roundTrips.time(endpoint, () => this.call(endpoint, memberListMethod, undefined, options));
@@ -214,15 +224,21 @@ export class MemberAccess {
   }
 
   /** Returns a reader that reads keys from one member. `options` is called for each call and returns its timeout. */
-  reader(endpoint: string, options: () => MemberCallOptions): KeyspaceReader {
+  reader(endpoint: string, options: () => MemberCallOptions, channel?: MemberChannel): KeyspaceReader {
     return {
       range: async (request, { signal } = {}) => {
-        const response = await this.call(endpoint, rangeMethod, request, { ...options(), ...(signal && { signal }) });
+        const response = await this.call(
+          endpoint,
+          rangeMethod,
+          request,
+          { ...options(), ...(signal && { signal }) },
+          channel,
+        );
         return rangeResult(response, response.header.revision);
       },
       ranges: requests =>
         this.cluster.operationLimit.read(requests, async some => {
-          const response = await this.call(endpoint, readTransactionMethod, some, options());
+          const response = await this.call(endpoint, readTransactionMethod, some, options(), channel);
           return some.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
         }),
     };
@@ -355,8 +371,9 @@ export class MemberAccess {
     options: MemberCallOptions,
     channel = this.channelTo(endpoint),
   ): Promise<Response> {
-    const { timeoutMilliseconds } = options;
-    return withinDeadline(endpoint, options, signal =>
+    const { timeoutMilliseconds, transferMilliseconds = 0 } = options;
+    const whole = { ...options, timeoutMilliseconds: timeoutMilliseconds + transferMilliseconds };
+    return withinDeadline(endpoint, whole, signal =>
       this.cluster.callOver(channel, method, request, { timeoutMilliseconds, signal }),
     );
   }

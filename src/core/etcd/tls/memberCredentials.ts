@@ -13,7 +13,7 @@ import { connectVerified } from './connectTls';
 export class MemberCredentials extends ChannelCredentials {
   /** The error that ended the last TLS connection, which gRPC reports only as text. */
   lastError: Error | undefined;
-  private lastSocket: Socket | undefined;
+  lastSocket: Socket | undefined;
 
   /** @param givenUp Destroys the last socket, because closing a client leaves one whose handshake hangs. */
   constructor(

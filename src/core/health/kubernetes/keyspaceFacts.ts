@@ -51,11 +51,11 @@ export async function sampleKeyspace(
   reader: KeyspaceReader,
   deadline: Deadline,
   signal?: AbortSignal,
-  maxBytes?: number,
+  { maxBytes, forSecrets }: Pick<SamplingOptions, 'forSecrets'> & { readonly maxBytes?: number } = {},
 ): Promise<SampledKeyspace> {
   const enough = deadline.usedShare + (1 - deadline.usedShare) * shareForSampling;
   const isOver = () => deadline.usedShare > enough;
-  const measuring = settleAsFact(kubernetesFacts(reader, { signal, isOver }));
+  const measuring = settleAsFact(kubernetesFacts(reader, { signal, isOver, forSecrets }));
   const registries = measuring.then(({ value }) => value?.prefixes ?? []);
   const [kubernetes, others, sizes] = await Promise.all([
     measuring,

@@ -2,6 +2,7 @@
 
 import { bytesFromText } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
+import { hasCode } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -29,10 +30,12 @@ export async function kubernetesFacts(
   let hasOthers = false;
   const [usual, { all, isComplete }] = await Promise.all([
     factsBelow(reader, registryPrefixes, { ...options, isOver: () => hasOthers || options.isOver?.() === true }),
-    findRegistries(reader, options).then(async ({ found, isComplete }) => {
-      hasOthers = found.length > registryPrefixes.length;
-      return { all: hasOthers ? await factsBelow(reader, found, options) : undefined, isComplete };
-    }),
+    findRegistries(reader, options)
+      .catch(error => orIfLate(error, options, { found: registryPrefixes, isComplete: false }))
+      .then(async ({ found, isComplete }) => {
+        hasOthers = found.length > registryPrefixes.length;
+        return { all: hasOthers ? await factsBelow(reader, found, options) : undefined, isComplete };
+      }),
   ]);
   const facts = hasOthers ? all : usual;
   return facts && { ...facts, ...(!isComplete && { hasOtherRegistries: true }) };
@@ -43,7 +46,7 @@ async function factsBelow(
   registries: readonly string[],
   options: SamplingOptions,
 ): Promise<KubernetesFacts | undefined> {
-  const used = await usedDirectories(reader, registries, '/', options);
+  const used = await usedDirectories(options.forSecrets?.reader ?? reader, registries, '/', options);
   // The registry with the most keys comes first.
   const prefixes = used.sort((a, b) => b.count - a.count).map(({ prefix }) => prefix);
   if (prefixes.length === 0) {
@@ -54,7 +57,10 @@ async function factsBelow(
     listRegistries(reader, prefixes, options),
     sampling.checkSecrets(prefixes.map(prefix => bytesFromText(`${prefix}secrets/`))),
   ]);
-  const resources = await sampling.weighAll(directories);
+  const resources = await sampling.weighAll(directories).catch(error => {
+    sampling.wasCutShort = true;
+    return orIfLate(error, options, []);
+  });
   return {
     prefixes,
     resources: merged(resources).toSorted((a, b) => b.estimatedBytes - a.estimatedBytes),
@@ -63,6 +69,14 @@ async function factsBelow(
     hasEncrypted: sampling.hasEncrypted,
     largestObjects: sampling.largest,
   };
+}
+
+/** Returns a stand-in for what has timed out, if the Secrets have more time: what they show must not be lost with it. */
+function orIfLate<Result>(error: unknown, { forSecrets }: SamplingOptions, standIn: Result): Result {
+  if (!forSecrets || !hasCode(error, 'call.timeout')) {
+    throw error;
+  }
+  return standIn;
 }
 
 /** Adds up resources of the same name, which several API servers have. */
@@ -111,8 +125,10 @@ async function listRegistries(
   options: SamplingOptions,
 ): Promise<Listing> {
   const [secrets, others] = await Promise.all([
-    usedDirectories(reader, prefixes, 'secrets/', options),
-    listOthers(reader, prefixes, options),
+    usedDirectories(options.forSecrets?.reader ?? reader, prefixes, 'secrets/', options),
+    listOthers(reader, prefixes, options).catch(error =>
+      orIfLate(error, options, { directories: [], isComplete: false }),
+    ),
   ]);
   const directories = secrets
     .map(({ prefix, count }): Directory => ({ resource: 'secrets', key: bytesFromText(prefix), count }))

@@ -14,6 +14,8 @@ export interface SamplingOptions {
   readonly signal?: AbortSignal;
   /** Once it returns true, no further reads start, and the facts are marked as incomplete. */
   readonly isOver?: () => boolean;
+  /** Replaces the reader and `isOver` for the Secrets, which get more time than the rest. */
+  readonly forSecrets?: { readonly reader: KeyspaceReader; isOver(): boolean } | undefined;
 }
 
 /** All keys of one resource, or below one prefix. */
@@ -103,10 +105,11 @@ export class Sampling {
 
   /** Reads all Secrets, up to a limit. A sample of thirty would miss the one in plaintext. */
   async checkSecrets(prefixes: readonly Uint8Array[]): Promise<void> {
-    const { signal, isOver } = this.options;
+    const { signal, forSecrets } = this.options;
+    const { isOver } = forSecrets ?? this.options;
     let bytes = 0;
     try {
-      for await (const { keyValues } of walkValues(this.reader, prefixes, {
+      for await (const { keyValues } of walkValues(forSecrets?.reader ?? this.reader, prefixes, {
         signal,
         sharesMemory: true,
         wholePages: true,
