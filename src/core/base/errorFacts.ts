@@ -182,7 +182,7 @@ export interface FactsByCode {
     | 'pages'
     | 'rows';
   'snapshot.notUnpacked': 'limit';
-  'snapshot.notSaved': 'free' | 'needed';
+  'snapshot.notSaved': 'free' | 'limit' | 'needed' | 'size';
   'snapshot.notRebuilt':
     | 'from'
     | 'hasLog'

@@ -12,6 +12,7 @@ import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../bas
 import type { EtcdReader, Intermediary, MemberReader, MemberStatus } from '../etcd';
 import { collectMembers } from '../health/members/collectMembers';
 import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } from '../snapshot';
+import { QuotaGuard, type QuotaWarning } from './quotaGuard';
 import { beginSnapshot } from './runningSnapshots';
 import { snapshotSources } from './snapshotSources';
 
@@ -30,6 +31,8 @@ export interface SaveSnapshotOptions {
   readonly inspect?: (databasePath: string) => Promise<void>;
   /** Fails instead of replacing a file of that name. */
   readonly keepsExisting?: boolean;
+  /** Continues even if the database of the member grows up to its quota. */
+  readonly ignoresQuota?: boolean | undefined;
   /** The maximum time without any data from the member. Defaults to one minute. */
   readonly silentMilliseconds?: number;
 }
@@ -61,6 +64,7 @@ export interface SavedSnapshot {
   readonly disagreement?: { readonly revision: bigint } | { readonly keys: number };
   /** Set if it is unknown which member has sent the file. */
   readonly intermediary?: Intermediary;
+  readonly quotaWarning?: QuotaWarning;
 }
 
 const defaultSilentMilliseconds = 60_000;
@@ -76,7 +80,8 @@ const answerMilliseconds = 10_000;
  * Only the owner can read the file, because it contains every Secret. If the path ends in `.gz`, the file is compressed
  * after the member has sent everything: while it sends, it cannot reuse the pages of its database, which then grows.
  *
- * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `exists`, `wrongDigest`, `tooLong` if the
+ * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `exists`, `wrongDigest`, `nearQuota`
+ * (with `size` and `limit`) if the database would grow to its quota before the end, `tooLong` if the
  * member sends more than it announced, `corruptedDatabase` if the database of the member itself is corrupted, `noSpace`
  * (with `needed` and `free` bytes, if known), or an errno code; `snapshot.tooLarge` if it is too large to be checked; any
  * error of a call to the member; `operation.badInput` if a different member than `memberId` answers; `cancelled`.
@@ -125,7 +130,15 @@ class Saving {
       if (!intermediary && memberId !== before.header.memberId) {
         throw new EtcdscopeError('operation.badInput', { reason: 'otherMember', member: memberId.toString(16) });
       }
-      const { digest, status, ...received } = await this.receive(memberId);
+      const guard = new QuotaGuard(this.access, this.endpoint, before);
+      // Behind an intermediary, the status can be that of a different member than the one that sends.
+      await guard.start({
+        signal: this.options.signal,
+        mayStop: !this.options.ignoresQuota,
+        isOfSender: !intermediary,
+      });
+      const { digest, status, ...received } = await this.receive(memberId, guard).finally(() => guard.end());
+      const { warning: quotaWarning } = guard;
       // A different member can be ahead of the file, and a namespace has fewer keys.
       const disagreement = intermediary ? undefined : await this.disagreement(before, status);
       await this.options.inspect?.(this.temporary);
@@ -135,7 +148,15 @@ class Saving {
       await this.checkName();
       await rename(isPacked ? this.packed : this.temporary, this.path);
       await syncFolder(dirname(this.path));
-      return { path: this.path, ...file, digest, status, disagreement, ...(intermediary && { intermediary }) };
+      return {
+        path: this.path,
+        ...file,
+        digest,
+        status,
+        disagreement,
+        ...(intermediary && { intermediary }),
+        ...(quotaWarning && { quotaWarning }),
+      };
     } catch (error) {
       throw this.describeError(error);
     } finally {
@@ -153,11 +174,15 @@ class Saving {
     await checkReplaceable(this.path);
   }
 
-  private async receive(memberId: bigint): Promise<Pick<SavedSnapshot, 'digest' | 'checksum' | 'size' | 'status'>> {
+  private async receive(
+    memberId: bigint,
+    guard: QuotaGuard,
+  ): Promise<Pick<SavedSnapshot, 'digest' | 'checksum' | 'size' | 'status'>> {
     const file = await createPrivateFile(this.temporary);
     const end = beginSnapshot(memberId);
     try {
-      const hashes = await this.write(file).finally(end);
+      const hashes = await this.write(file, guard).finally(end);
+      guard.end();
       // The disk limits one, the processor the other.
       const syncing = file.sync();
       syncing.catch(() => undefined);
@@ -165,6 +190,8 @@ class Saving {
       const status = await this.check(size);
       await syncing;
       return { ...hashes, size, status };
+    } catch (error) {
+      throw guard.reason && hasCode(error, 'cancelled') ? guard.reason : error;
     } finally {
       await file.close();
     }
@@ -174,8 +201,9 @@ class Saving {
    * Writes what the member sends, and returns its digest. The first chunk announces the size, which must fit on the disk.
    * More is not accepted, so that a server cannot fill the disk with an endless stream.
    */
-  private async write(file: FileHandle): Promise<Pick<SavedSnapshot, 'digest' | 'checksum'>> {
-    const { signal, onProgress, silentMilliseconds = defaultSilentMilliseconds } = this.options;
+  private async write(file: FileHandle, guard: QuotaGuard): Promise<Pick<SavedSnapshot, 'digest' | 'checksum'>> {
+    const { onProgress, silentMilliseconds = defaultSilentMilliseconds } = this.options;
+    const signal = AbortSignal.any([guard.signal, this.options.signal ?? guard.signal]);
     const digest = new SnapshotDigest();
     const writer = new BlockWriter(file);
     let [done, nextProgress] = [0, 0];
@@ -190,6 +218,7 @@ class Saving {
       if (done > total + digestBytes) {
         throw this.notSaved('tooLong');
       }
+      guard.noteProgress(done, total);
       digest.update(bytes);
       await writer.add(bytes);
       if (done >= Math.min(nextProgress, total)) {

@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { ageText, membersToSaveFrom, type SavedResult, saveAndAudit, savedText } from '../../capabilities/backups';
-import { hasCode } from '../../core/base/errors';
+import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { conditionOf } from '../../core/health/members/quorum';
 import { type SnapshotSource, snapshotSources, sourceName } from '../../core/operations/snapshotSources';
@@ -39,20 +39,25 @@ export async function save(services: Services, target: unknown): Promise<void> {
   if (!member || path === undefined) {
     return;
   }
-  const saving = withCancellableProgress(
-    l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(sourceName(member))),
-    (onProgress, signal) =>
-      saveAndAudit(source, path, {
-        facts,
-        member,
-        signal,
-        onProgress,
-        onProblem: error => services.log.error('Checking the Secrets of a saved snapshot', error),
-      }),
-  );
+  const saveFile = (ignoresQuota: boolean) =>
+    withCancellableProgress(
+      l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(sourceName(member))),
+      (onProgress, signal) =>
+        saveAndAudit(source, path, {
+          facts,
+          member,
+          ignoresQuota,
+          signal,
+          onProgress,
+          onProblem: error => services.log.error('Checking the Secrets of a saved snapshot', error),
+        }),
+    );
   let saved: SavedResult;
   try {
-    saved = await saving;
+    saved = await saveFile(false).catch(async (error: unknown) => {
+      await confirmQuotaRisk(services, error);
+      return saveFile(true);
+    });
   } catch (error) {
     if (hasCode(error, 'cancelled', 'snapshot.notSaved')) {
       throw error;
@@ -66,6 +71,17 @@ export async function save(services: Services, target: unknown): Promise<void> {
   const kept = { level: isDoubtful ? 'warning' : 'good', sentence: basename(path) } as const;
   (await services.clusterStatus()).keep(connection.configuration, 'backup', kept);
   await showResult(saved);
+}
+
+/** Resolves if a save was stopped to protect the quota, and the user wants to save anyway. @throws any other error; `cancelled`. */
+async function confirmQuotaRisk({ connections }: Services, error: unknown): Promise<void> {
+  if (!hasCode(error, 'snapshot.notSaved') || error.facts.reason !== 'nearQuota') {
+    throw error;
+  }
+  const anyway = l10n.t('Save Anyway');
+  if ((await showErrorMessage(errorSentence(error, connections), anyway)) !== anyway) {
+    throw new EtcdscopeError('cancelled');
+  }
 }
 
 /**

@@ -29,6 +29,7 @@ const input = inputOf({
     ),
   ),
   overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
+  ignoreQuota: field.flag(l10n.t('Continue even if the database grows up to its quota while it is being sent.')),
 });
 
 /** Its effect is not `reads`: it does not change the cluster, but it writes every Secret to a file of the caller's choice. */
@@ -38,7 +39,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
   needs: 'cluster',
   effect: 'writesFile',
   input,
-  run: async (source, { file, member: named, overwrite }, { signal, progress }) => {
+  run: async (source, { file, member: named, overwrite, ignoreQuota }, { signal, progress }) => {
     const facts = await membersToSaveFrom(source.store, signal);
     const sources = snapshotSources(facts);
     const isOwn = (each: MemberFacts) => each.endpoint !== undefined && !each.isEndpointShared;
@@ -55,7 +56,14 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
       throw new EtcdscopeError('operation.badInput', { reason, member: nameText(named ?? '') });
     }
     const onProgress = ({ share }: { readonly share: number }) => progress?.(share);
-    return saveAndAudit(source, file, { facts, member, signal, onProgress, keepsExisting: !overwrite });
+    return saveAndAudit(source, file, {
+      facts,
+      member,
+      signal,
+      onProgress,
+      keepsExisting: !overwrite,
+      ignoresQuota: ignoreQuota,
+    });
   },
   report: result => {
     const { sentence, detail, isWarning } = savedText(result);
@@ -65,7 +73,11 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
       verdict: goodIfSeen(
         !isWarning,
         { sentence, detail },
-        { level: result.saved.disagreement ? 'bad' : 'warning', sentence, detail },
+        {
+          level: result.saved.disagreement || result.saved.quotaWarning === 'filled' ? 'bad' : 'warning',
+          sentence,
+          detail,
+        },
       ),
       sections: [],
       actions: [],
@@ -88,6 +100,7 @@ interface SaveOptions {
   readonly facts: ClusterFacts;
   readonly member: SnapshotSource;
   readonly keepsExisting?: boolean;
+  readonly ignoresQuota?: boolean | undefined;
   readonly signal: AbortSignal | undefined;
   readonly onProgress: (progress: ReturnType<typeof progressOf>) => void;
   /** Called if the Secrets cannot be checked. The snapshot is still saved. */
@@ -100,12 +113,13 @@ export async function saveAndAudit(
   path: string,
   options: SaveOptions,
 ): Promise<SavedResult> {
-  const { facts, member, keepsExisting, signal, onProgress } = options;
+  const { facts, member, keepsExisting, ignoresQuota, signal, onProgress } = options;
   let audit: AuditReport | undefined;
   const saved = await saveSnapshot(store, path, {
     member: member.endpoint,
     memberId: member.id,
     keepsExisting,
+    ignoresQuota,
     signal,
     onProgress: progress => onProgress(progressOf(progress, path.endsWith('.gz'))),
     inspect: async databasePath => {

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
+import type { QuotaWarning } from '../../../core/operations/quotaGuard';
 import { namespaceWarning } from '../../../report/intermediaryText';
 import { bytesText, keysText, nameText, numberText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
@@ -37,6 +38,7 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
           { member: nameText(differingSource), command: nameCommand('health') },
         ),
     disagreement && disagreementText(disagreement),
+    saved.quotaWarning && describeQuotaWarning(saved.quotaWarning),
     isQuorumLost ? l10n.t('Quorum is lost, so the latest writes can be missing.') : undefined,
     audit && unprovenText(audit),
     audit && plaintextText(audit),
@@ -51,6 +53,15 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
     ...warnings,
   ];
   return { sentence: facts, detail: details.filter(Boolean).join(' '), isWarning: warnings.length > 0 };
+}
+
+function describeQuotaWarning(warning: QuotaWarning): string {
+  return warning === 'filled'
+    ? l10n.t(
+        'The database has reached its quota during the save, so the cluster refuses writes. Run {0}.',
+        nameCommand('free-space'),
+      )
+    : l10n.t('A database grows while it is saved, and its quota is unknown. Check that the cluster still has space.');
 }
 
 function disagreementText(disagreement: NonNullable<SavedSnapshot['disagreement']>): string {

@@ -15,7 +15,7 @@ export interface MemberSpace {
 }
 
 /** etcd's default quota (etcd-io/etcd, server/storage/quota.go, DefaultQuotaBytes). */
-const defaultQuota = 2 * 1024 ** 3;
+export const defaultQuota = 2 * 1024 ** 3;
 
 /** Returns the size and quota of a member's database from its status, or from the /metrics of older servers. */
 export function spaceOf({ status, metrics }: Pick<MemberFacts, 'status' | 'metrics'>): MemberSpace {

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorFactName } from '../../../core/base/errors';
-import { numberText, numberTexts } from '../../messageText';
+import { frontEnd } from '../../frontEnd';
+import { bytesText, numberText, numberTexts } from '../../messageText';
 import { withOpenFileHint } from '../../notWrittenSentence';
 import { type ErrorSubject, type ErrorTexts, ending, reportedReason, sentences } from './errorText';
 
@@ -207,6 +208,19 @@ export function snapshotTexts(): ErrorTexts<'snapshot' | 'log'> {
             return l10n.t('Nothing was saved: {path} already exists. Choose a different name, or overwrite it.', {
               path,
             });
+          case 'nearQuota':
+            return sentences(
+              l10n.t(
+                'Nothing was saved: the database of {cluster} grows while it is being sent, and would have reached its quota before the end ({size} of {limit}). The cluster would then refuse writes.',
+                { cluster, size: bytesText(Number(fact('size'))), limit: bytesText(Number(fact('limit'))) },
+              ),
+              l10n.t(
+                'Save it on the node instead, which is faster: run etcdscope snapshot save or etcdctl snapshot save there, and copy the file.',
+              ),
+              frontEnd.isTerminal
+                ? l10n.t('To take the risk, add --ignore-quota to etcdscope snapshot save.')
+                : undefined,
+            );
           case 'tooLong':
             return l10n.t(
               'Nothing was saved: {cluster} sent more data than it had announced, so it is probably not a healthy etcd member.',
