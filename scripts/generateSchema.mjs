@@ -20,8 +20,8 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { fetchDebianPackages } from './debian.mjs';
 import { readGoPackage } from './schema/goPackage.mjs';
+import { fetchKubernetesSources, shortPackage } from './schema/kubernetesSources.mjs';
 import { readProtoFile } from './schema/protoFile.mjs';
 
 const { refresh, source, openshift } = parseArgs({
@@ -30,23 +30,6 @@ const { refresh, source, openshift } = parseArgs({
 const output = fileURLToPath(
   new URL(`../src/core/kubernetes/schema/${openshift ? 'openShift' : 'schema'}.generated.ts`, import.meta.url),
 );
-
-/** Newest first. Debian has packaged the apiextensions server only since 0.36, its aggregator never. */
-const suites = [
-  {
-    suite: 'sid',
-    packages: ['golang-k8s-api-dev', 'golang-k8s-apimachinery-dev', 'golang-k8s-apiextensions-apiserver-dev'],
-  },
-  { suite: 'trixie', packages: ['golang-k8s-api-dev', 'golang-k8s-apimachinery-dev'] },
-];
-
-/** Proto packages that hold API objects, and the short name each gets in the table. */
-const apiPackages = [
-  /^k8s\.io\.api\.(?<short>\w+\.\w+)$/,
-  /^k8s\.io\.apimachinery\.pkg\.apis\.(?<short>meta\.v\d\w*)$/,
-  /^k8s\.io\.apiextensions_apiserver\.pkg\.apis\.(?<short>apiextensions\.\w+)$/,
-  /^github\.com\.(?<short>openshift\.api\.\w+\.\w+)$/,
-];
 
 /** The API groups of OpenShift. Others in its repository are custom resources, which are stored as JSON. */
 const openShiftFile =
@@ -71,7 +54,7 @@ const alternatives = ['JSONSchemaPropsOrArray', 'JSONSchemaPropsOrBool', 'JSONSc
 /** Short package name → { apiVersion, messages: name → { mark, fields: number → line } }. */
 const table = new Map();
 /** Newest first. @type {{ name: string, folder: string }[]} `folder` holds Go packages by their import path. */
-const sources = openshift ? fromOpenShift(openshift) : [...(source ? fromFolder(source) : []), ...(await fromDebian())];
+const sources = openshift ? fromOpenShift(openshift) : [...(source ? fromFolder(source) : []), ...(await fetchKubernetesSources(refresh))];
 
 for (const { folder } of sources) {
   const files = readdirSync(folder, { recursive: true });
@@ -97,16 +80,6 @@ function fromOpenShift(folder) {
 
 function git(folder, ...command) {
   return execFileSync('git', ['-C', folder, ...command], { encoding: 'utf8' }).trim();
-}
-
-async function fromDebian() {
-  const found = [];
-  for (const { suite, packages } of suites) {
-    for (const [name, { folder, version }] of await fetchDebianPackages({ suite, packages, refresh })) {
-      found.push({ name: `${name} ${version}`, folder: join(folder, 'usr/share/gocode/src') });
-    }
-  }
-  return found;
 }
 
 /** The folder of an imported Go package: beside the importing one, or in the newest source that has it. */
@@ -196,10 +169,6 @@ function shortReference(reference, packageName) {
     throw new Error(`${packageName} refers to ${reference}`);
   }
   return reference.startsWith(`${packageName}.`) ? reference.slice(at + 1) : `${short}.${reference.slice(at + 1)}`;
-}
-
-function shortPackage(name) {
-  return apiPackages.map(pattern => pattern.exec(name)?.groups?.short).find(short => short !== undefined);
 }
 
 function asModule() {

@@ -2,16 +2,20 @@
  * Reads the `generated.proto` files of Kubernetes: proto2, messages one level deep, fields on a line of their own.
  *
  * @param {string} text
- * @returns {{ name: string, messages: Map<string, Map<number, { label: string, type: string, name: string }>> }}
- *   the proto package and, by message and field number, each field's label (`optional`, `repeated`, `map`) and type.
+ * @returns {{ name: string, messages: Map<string, Map<number, { label: string, type: string, name: string, listKeys: string[] }>> }}
+ *   the proto package and, by message and field number, each field's label (`optional`, `repeated`, `map`) and type,
+ *   and the fields that identify an element if it is a list of the type `map`.
  */
 export function readProtoFile(text) {
   const name = /^package (?<name>[\w.]+);/m.exec(text)?.groups?.name ?? '';
   const messages = new Map();
   for (const { groups } of text.matchAll(/^message (?<message>\w+) \{\n(?<body>[\s\S]*?)^\}/gm)) {
     const fields = new Map();
-    for (const line of groups.body.split('\n').map(line => line.replace(/\/\/.*/, '').trim())) {
+    let comments = '';
+    for (const whole of groups.body.split('\n')) {
+      const line = whole.replace(/\/\/.*/, '').trim();
       if (line === '') {
+        comments += `${whole}\n`;
         continue;
       }
       const field =
@@ -25,7 +29,9 @@ export function readProtoFile(text) {
         label: field.label ?? 'map',
         type: field.type.replace(/^\./, ''),
         name: field.name,
+        listKeys: /\+listType=map$/m.test(comments) ? [...new Set(comments.match(/(?<=\+listMapKey=)\w+/g))] : [],
       });
+      comments = '';
     }
     messages.set(groups.message, fields);
   }

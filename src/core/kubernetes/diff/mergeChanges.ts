@@ -1,5 +1,14 @@
-import { identityText } from '../encode/matchElements';
-import { childOf, equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt, setProperty } from '../json';
+import { type FieldShape, shapeOfKind } from '../editing/fieldShapes';
+import {
+  childOf,
+  equalJson,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  objectAt,
+  setProperty,
+  textAt,
+} from '../json';
 import { type ChangePath, pathText } from '../secrets/shownValue';
 import { compareObjects, nameOfElement } from './fieldChanges';
 
@@ -27,10 +36,25 @@ type Value = JsonValue | undefined;
 /** Maximum number of changed fields to name. */
 export const maxNamed = 100;
 
-/** Applies the changes from `before` to `mine` to `theirs`. */
-export function mergeChanges(before: JsonObject, mine: JsonObject, theirs: JsonObject): MergedChanges {
+/** A field of the object, with what its schema says about it. */
+interface Place {
+  readonly path: ChangePath;
+  readonly shape: FieldShape | undefined;
+}
+
+/**
+ * Applies the changes from `before` to `mine` to `theirs`.
+ * @param definition Of a custom resource. Without it, each of its own lists is a whole.
+ */
+export function mergeChanges(
+  before: JsonObject,
+  mine: JsonObject,
+  theirs: JsonObject,
+  definition?: JsonObject,
+): MergedChanges {
   const conflicts: Conflict[] = [];
-  const object = mergeMembers(conflicts, [], before, mine, theirs);
+  const shape = shapeOfKind(textAt(theirs, 'apiVersion') ?? '', textAt(theirs, 'kind') ?? '', definition);
+  const object = mergeMembers(conflicts, { path: [], shape }, before, mine, theirs);
   return {
     object,
     conflicts: conflicts.map(({ field }) => field),
@@ -44,7 +68,8 @@ function changedFields(before: JsonObject, after: JsonObject): readonly string[]
   return [...new Set(fields.map(({ path }) => path))];
 }
 
-function merge(conflicts: Conflict[], path: ChangePath, before: Value, mine: Value, theirs: Value): Value {
+function merge(conflicts: Conflict[], place: Place, before: Value, mine: Value, theirs: Value): Value {
+  const { path } = place;
   if (equalJson(mine, before) || equalJson(mine, theirs)) {
     return theirs;
   }
@@ -52,13 +77,13 @@ function merge(conflicts: Conflict[], path: ChangePath, before: Value, mine: Val
     return mine;
   }
   if (isJsonObject(mine) && isJsonObject(theirs)) {
-    return mergeMembers(conflicts, path, objectAt(before), mine, theirs);
+    return mergeMembers(conflicts, place, objectAt(before), mine, theirs);
   }
   if (isMapOfEntries(path) && [mine, theirs].every(map => map === undefined || isJsonObject(map))) {
-    const entries = mergeMembers(conflicts, path, objectAt(before), objectAt(mine), objectAt(theirs));
+    const entries = mergeMembers(conflicts, place, objectAt(before), objectAt(mine), objectAt(theirs));
     return Object.keys(entries).length > 0 ? entries : undefined;
   }
-  const merged = mergeElements(conflicts, path, before, mine, theirs);
+  const merged = mergeElements(conflicts, place, before, mine, theirs);
   if (merged === undefined) {
     conflicts.push({ field: pathText(path), isRemoved: theirs === undefined });
   }
@@ -74,7 +99,7 @@ function isMapOfEntries(path: ChangePath): boolean {
 
 function mergeMembers(
   conflicts: Conflict[],
-  path: ChangePath,
+  { path, shape }: Place,
   before: JsonObject,
   mine: JsonObject,
   theirs: JsonObject,
@@ -82,7 +107,7 @@ function mergeMembers(
   const merged: Record<string, JsonValue> = {};
   for (const name of new Set([...Object.keys(theirs), ...Object.keys(mine)])) {
     const [old, own, other] = [before, mine, theirs].map(object => childOf(object, name));
-    const value = merge(conflicts, [...path, name], old, own, other);
+    const value = merge(conflicts, { path: [...path, name], shape: shape?.child?.(name) }, old, own, other);
     if (value !== undefined) {
       setProperty(merged, name, value);
     }
@@ -91,24 +116,24 @@ function mergeMembers(
 }
 
 /**
- * Merges lists whose elements can be identified, such as containers and conditions. Returns undefined for other lists, and if
+ * Merges lists for which Kubernetes declares keys, such as containers and conditions. Returns undefined for other lists, and if
  * the user moved elements: in lists of environment variables and init containers, the order has a meaning.
  */
 function mergeElements(
   conflicts: Conflict[],
-  path: ChangePath,
+  { path, shape }: Place,
   before: Value,
   mine: Value,
   theirs: Value,
 ): JsonValue | undefined {
-  const [old, own, other] = [before, mine, theirs].map(elementsOf);
+  const [old, own, other] = [before, mine, theirs].map(list => elementsOf(list, shape?.listKeys));
   if (!old || !own || !other || !isSameOrder(old, own) || isRenamedByBoth(old, own, other)) {
     return undefined;
   }
   return namesInOrder([...own.keys()], other)
     .map((name, index) => {
       const element = other.get(name) ?? own.get(name) ?? null;
-      const place = [...path, nameOfElement(element, index)];
+      const place = { path: [...path, nameOfElement(element, index)], shape: shape?.child?.(index) };
       return merge(conflicts, place, old.get(name), own.get(name), other.get(name));
     })
     .filter(element => element !== undefined);
@@ -124,15 +149,16 @@ function isRenamedByBoth(old: Elements, own: Elements, other: Elements): boolean
 }
 
 /** Returns the elements by their identity; undefined if one has none, or the same as a different one. */
-function elementsOf(list: Value): Elements | undefined {
-  if (!Array.isArray(list)) {
+function elementsOf(list: Value, keys: readonly string[] | undefined): Elements | undefined {
+  if (!keys || !Array.isArray(list)) {
     return undefined;
   }
   const elements = new Map<string, JsonValue>();
   for (const element of list as readonly JsonValue[]) {
-    const identity = identityText(element);
-    if (identity) {
-      elements.set(identity, element);
+    const values = keys.map(key => childOf(element, key));
+    // Some keys have a default, such as the protocol of a port.
+    if (values.some(value => value !== undefined) && values.every(value => typeof value !== 'object')) {
+      elements.set(JSON.stringify(values.map(String)), element);
     }
   }
   return elements.size === list.length ? elements : undefined;

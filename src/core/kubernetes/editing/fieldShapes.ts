@@ -1,9 +1,11 @@
 /** What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom resource. */
+
 import { withDefaults } from '../create/apiDefaults';
 import { fieldsByName } from '../encode/readObject';
-import { type FieldPath, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
+import { type FieldPath, isJsonObject, type JsonObject, type JsonValue, listAt, objectAt, objectsAt } from '../json';
 import { currentDefinition } from '../manifests/currentDefinition';
 import { without } from '../manifests/storedObject';
+import { findListKeys } from '../schema/listKeys';
 import { type FieldType, findKind, findMessage, type MessageType } from '../schema/schema';
 import { fieldFacts } from '../validation/messageRules';
 
@@ -17,6 +19,8 @@ export interface FieldShape {
   readonly values?: readonly JsonValue[] | undefined;
   /** The description from a definition. It comes from the cluster, so it is untrusted. */
   readonly description?: string | undefined;
+  /** The fields that identify an element of a list. Without them, Kubernetes treats the list as a whole. */
+  readonly listKeys?: readonly string[] | undefined;
   /** The names of the fields of an object. */
   readonly names?: readonly string[];
   /**
@@ -76,7 +80,8 @@ function messageShape(type: MessageType): FieldShape {
       // A zero value that Go would omit is not a default.
       const isDefault = typeof given !== 'object' && (field.isPointer || Boolean(given));
       const shape = field.shape === 'single' ? element : collection(field.shape, element);
-      return { ...shape, isRequired, default: isDefault ? given : undefined };
+      const listKeys = field.shape === 'list' ? findListKeys(type, field) : undefined;
+      return { ...shape, isRequired, listKeys, default: isDefault ? given : undefined };
     },
   };
 }
@@ -117,7 +122,9 @@ function schemaShape(schema: JsonObject): FieldShape {
   };
   if (type === 'array' || isJsonObject(additionalProperties)) {
     const element = type === 'array' ? items : additionalProperties;
-    return { ...collection(type === 'array' ? 'list' : 'map', schemaShape(objectAt(element))), ...facts };
+    const keys = listAt(schema, 'x-kubernetes-list-map-keys').filter(isText);
+    const listKeys = schema['x-kubernetes-list-type'] === 'map' && keys.length > 0 ? keys : undefined;
+    return { ...collection(type === 'array' ? 'list' : 'map', schemaShape(objectAt(element))), ...facts, listKeys };
   }
   if (schema['x-kubernetes-int-or-string'] === true) {
     return { type: 'IntOrString', form: 'scalar', ...facts };

@@ -99,7 +99,7 @@ export function identityOf(value: JsonValue): { readonly name: string; readonly 
   return name === undefined ? undefined : { name, value: String(value[name]) };
 }
 
-export function identityText(value: JsonValue): string | undefined {
+function identityText(value: JsonValue): string | undefined {
   const identity = identityOf(value);
   return identity && `${identity.name} ${identity.value}`;
 }

@@ -1,4 +1,5 @@
 import type { OpenedValue } from '../../../capabilities/encryption/atRest/atRestValues';
+import { readDefinition } from '../../../capabilities/values/clusterObjects';
 import {
   type DocumentText,
   encodeUnrecorded,
@@ -156,7 +157,12 @@ export class PendingEdit {
     if (!current || !opened) {
       return undefined;
     }
-    const value = { plaintext: opened.plaintext, isRecreated: current.createRevision !== this.createRevision };
+    const definition = await readDefinition({ reader: this.reader, atRest: this.options.atRest }, this.request.target);
+    const value = {
+      plaintext: opened.plaintext,
+      isRecreated: current.createRevision !== this.createRevision,
+      definition,
+    };
     try {
       this.edit ??= this.readEdit();
       const edit = await this.edit;

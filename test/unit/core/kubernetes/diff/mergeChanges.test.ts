@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { mergeChanges } from '../../../../../src/core/kubernetes/diff';
-import type { JsonObject, JsonValue } from '../../../../../src/core/kubernetes/json';
+import { fieldAt, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
 
 const named = (...names: string[]) => names.map(name => ({ name }));
-const merged = (before: JsonValue, mine: JsonValue, theirs: JsonValue) => {
-  const { object, conflicts } = mergeChanges({ list: before }, { list: mine }, { list: theirs });
-  return conflicts.length > 0 ? conflicts : object.list;
+/** Merges a field of the spec of a Pod. */
+const merged = (before: JsonValue, mine: JsonValue, theirs: JsonValue, field = 'containers') => {
+  const pod = (value: JsonValue) => ({ apiVersion: 'v1', kind: 'Pod', spec: { [field]: value } });
+  const { object, conflicts } = mergeChanges(pod(before), pod(mine), pod(theirs));
+  return conflicts.length > 0 ? conflicts : fieldAt(object, ['spec', field]);
 };
 
 describe('merging the changes of two clients', () => {
@@ -26,7 +28,7 @@ describe('merging the changes of two clients', () => {
   });
 
   it('finds a conflict if both changed what identifies an element', () => {
-    assert.deepEqual(merged([{ port: 80 }], [{ port: 81 }], [{ port: 82 }]), ['list']);
+    assert.deepEqual(merged(named('a'), named('b'), named('c')), ['spec.containers']);
   });
 
   it('names the fields that both changed, but not those that they changed alike', () => {
@@ -47,9 +49,43 @@ describe('merging the changes of two clients', () => {
     assert.deepEqual(merged(named('a', 'b', 'c'), named('a', 'c'), named('b', 'c', 'd')), named('c', 'd'));
   });
 
+  it('does not fuse the elements of a list that Kubernetes treats as a whole', () => {
+    const [first, any] = [{ key: 'zone' }, { key: 'gpu', operator: 'Exists' }];
+    assert.deepEqual(merged([first], [first, { ...any, effect: 'NoSchedule' }], [first, any], 'tolerations'), [
+      'spec.tolerations',
+    ]);
+    const autoscaler = (name: string, averageUtilization: number) => ({
+      apiVersion: 'autoscaling/v2',
+      kind: 'HorizontalPodAutoscaler',
+      spec: { metrics: [{ type: 'Resource', resource: { name, target: { averageUtilization } } }] },
+    });
+    assert.deepEqual(mergeChanges(autoscaler('cpu', 80), autoscaler('cpu', 20), autoscaler('memory', 80)).conflicts, [
+      'spec.metrics',
+    ]);
+  });
+
+  it('uses all keys of a list, also in an inline message, and those of a definition', () => {
+    const withPorts = (...protocols: string[]) => [
+      { name: 'dns', ports: [{ containerPort: 80 }, ...protocols.map(protocol => ({ containerPort: 53, protocol }))] },
+    ];
+    assert.deepEqual(
+      merged(withPorts(), withPorts('UDP'), withPorts('TCP'), 'ephemeralContainers'),
+      withPorts('UDP', 'TCP'),
+    );
+    const widget = (...ids: number[]) => ({
+      apiVersion: 'example.com/v1',
+      kind: 'Widget',
+      parts: ids.map(id => ({ id })),
+    });
+    const parts = { type: 'array', 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['id'] };
+    const definition = { spec: { versions: [{ name: 'v1', schema: { openAPIV3Schema: { properties: { parts } } } }] } };
+    assert.deepEqual(mergeChanges(widget(1), widget(1, 2), widget(1, 3), definition).object, widget(1, 2, 3));
+    assert.deepEqual(mergeChanges(widget(1), widget(1, 2), widget(1, 3)).conflicts, ['parts']);
+  });
+
   it('does not guess where elements cannot be identified or were moved', () => {
-    assert.deepEqual(merged(['a'], ['a', 'b'], ['a', 'c']), ['list']);
-    assert.deepEqual(merged(named('a', 'b'), named('b', 'a'), named('a', 'b', 'c')), ['list']);
-    assert.deepEqual(merged(named('a', 'a'), named('a'), named('a', 'a', 'b')), ['list']);
+    assert.deepEqual(merged(['a'], ['a', 'b'], ['a', 'c']), ['spec.containers']);
+    assert.deepEqual(merged(named('a', 'b'), named('b', 'a'), named('a', 'b', 'c')), ['spec.containers']);
+    assert.deepEqual(merged(named('a', 'a'), named('a'), named('a', 'a', 'b')), ['spec.containers']);
   });
 });
