@@ -11,6 +11,7 @@ import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dat
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type ChangedFields, mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
 import { bytesFromNotation } from '../../core/kubernetes/encode/notation';
+import type { JsonObject } from '../../core/kubernetes/json';
 import { packValue, unpackValue } from '../../core/kubernetes/layers/unpackValue';
 import { findPlainJson } from '../../core/kubernetes/plainJson/formatJson';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
@@ -243,6 +244,8 @@ export interface CurrentValue {
   readonly plaintext: Uint8Array;
   /** True if the key was deleted and created again since the base of the edit. */
   readonly isRecreated: boolean;
+  /** Of a custom resource, for the keys of its lists. */
+  readonly definition?: JsonObject | undefined;
 }
 
 /** The contents of an edit's base, of its result, and of the current value. */
@@ -256,18 +259,20 @@ type MergedContents = readonly [before: DecodedValue, mine: DecodedValue, theirs
 export async function mergeDocument(
   { layers, target: { key } }: Pick<DocumentText, 'layers' | 'target'>,
   { base, edited }: ValueEdit,
-  { plaintext, isRecreated }: CurrentValue,
+  { plaintext, isRecreated, definition }: CurrentValue,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<MergedDocument | undefined> {
   const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
   const contents: MergedContents = [decode(base), decode(edited), decode(plaintext)];
-  const merged = (await mergeObjects(key, contents, etcdPrefixes)) ?? (await mergePlainJson(contents, isRecreated));
+  const merged =
+    (await mergeObjects(key, contents, definition, etcdPrefixes)) ?? (await mergePlainJson(contents, isRecreated));
   return merged && layers ? { ...merged, value: await packValue(merged.value, layers, plaintext) } : merged;
 }
 
 async function mergeObjects(
   key: Uint8Array,
   contents: MergedContents,
+  definition: JsonObject | undefined,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<MergedDocument | undefined> {
   const [, , stored] = contents;
@@ -278,7 +283,7 @@ async function mergeObjects(
   if (!before || !mine || !theirs) {
     return undefined;
   }
-  const { object, ...changes } = mergeChanges(before, mine, theirs);
+  const { object, ...changes } = mergeChanges(before, mine, theirs, definition);
   return {
     ...changes,
     value: await encodeEditInThread(stored, renderJson({ ...stored, object }), 'json', { key, etcdPrefixes }),

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../core/base/collections';
 import { hasCode } from '../../core/base/errors';
-import type { KeyValue } from '../../core/base/keyValue';
+import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import type { ProviderCheck } from '../../core/encryption/keyCandidates';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { StoredPlace } from '../../core/kubernetes/registryObjects';
 import { namesOf } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import type { Encryption, Protection } from '../encryption/atRest/atRestValues';
-import { isEncryptionInUse, plaintextProvider } from '../encryption/atRest/encryptionInUse';
+import { findResourceDirectory, isEncryptionInUse, plaintextProvider } from '../encryption/atRest/encryptionInUse';
 import { type Hazard, unlessDenied } from './hazard';
 
 /** Values of one resource that are encrypted alike. */
@@ -56,10 +56,25 @@ export class EncryptionHazards {
       if (state === 'unreadable') {
         hazards.push({ code: 'undecryptable', isBlocking: true, keys, sentence: unreadableText(group) });
       } else if (index < maxSearches ? await this.isUnused(group) : state === 'unproven') {
-        hazards.push({ code: 'unusedKey', isBlocking: false, keys, sentence: unusedText(group) });
+        hazards.push({
+          code: 'unusedKey',
+          isBlocking: await this.isContradicted(group),
+          keys,
+          sentence: unusedText(group),
+        });
       }
     }
     return hazards;
+  }
+
+  /** Returns true if nothing speaks for the key of encrypted values, while the resource has stored objects that show what is in use. */
+  private async isContradicted({ encryption, state, keys }: Group): Promise<boolean> {
+    const directory = findResourceDirectory(keys[0] as Uint8Array, this.reader.etcdPrefixes);
+    if (!directory || encryption === plaintextProvider || state !== 'unproven') {
+      return false;
+    }
+    const stored = await unlessDenied(this.reader.range({ ...prefixRange(directory), countOnly: true }));
+    return (stored?.count ?? 0) > 0;
   }
 
   /** Only the stored objects show what the API servers have: the given configuration can be an old one that reads a backup. */

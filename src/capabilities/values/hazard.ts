@@ -5,6 +5,7 @@ export interface Hazard {
     | 'undecryptable'
     | 'unusedKey'
     | 'undecodable'
+    | 'unknownVersion'
     | 'takenAddress'
     | 'uncheckedAddress'
     | 'missingParent'

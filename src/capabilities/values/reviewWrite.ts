@@ -20,6 +20,7 @@ import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
 import { lacksVersion, type ObjectSource, readDefinition, readNeighbors } from './clusterObjects';
 import { breaksList, isKubernetesObject, isObjectKey } from './documentFormat';
+import type { Hazard } from './hazard';
 import { WriteHazards } from './writeHazards';
 
 export interface Remark {
@@ -86,6 +87,12 @@ export async function reviewWrite(
   return { objection, remarks, isKubernetes: isObject };
 }
 
+const hazardFields: Partial<Record<Hazard['code'], string>> = {
+  takenAddress: 'spec',
+  uncheckedAddress: 'spec',
+  unknownVersion: 'apiVersion',
+};
+
 async function hazardRemarks(
   { reader, atRest }: ObjectSource,
   { connectionId, key }: ConnectionKey,
@@ -100,7 +107,7 @@ async function hazardRemarks(
   return (await check.find()).map(({ code, isBlocking, sentence }) => ({
     level: isBlocking ? 'refused' : 'warning',
     code,
-    path: [code === 'takenAddress' || code === 'uncheckedAddress' ? 'spec' : 'metadata'],
+    path: [hazardFields[code] ?? 'metadata'],
     sentence,
     isHazard: true,
   }));

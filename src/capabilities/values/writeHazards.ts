@@ -12,6 +12,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { hasLostLastFinalizer } from '../../core/kubernetes/finalizers';
 import { isBeingDeleted, type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../core/kubernetes/json';
+import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../core/kubernetes/registryObjects';
 import { type Address, addressesOfService } from '../../core/kubernetes/serviceAddresses';
 import { withCurrentStates } from '../../core/writes/changePlan';
@@ -25,6 +26,7 @@ import { lacksVersion, readDefinition } from './clusterObjects';
 import { breaksList } from './documentFormat';
 import { EncryptionHazards } from './encryptionHazards';
 import { type Hazard, unlessDenied } from './hazard';
+import { VersionHazards } from './versionHazards';
 
 export interface HazardTarget {
   readonly reader: KeyspaceReader;
@@ -69,12 +71,18 @@ export class WriteHazards {
   private readonly holders = new Map<string, Uint8Array>();
   private readonly duplicates: AddressConflict[] = [];
   private readonly unfinished: Uint8Array[] = [];
+  private readonly builtInVersions: VersionHazards;
   private readonly budget = { pluginCalls: maxPluginCalls };
 
   private constructor(
     private readonly target: HazardTarget,
     private readonly encryption: EncryptionHazards | undefined,
-  ) {}
+  ) {
+    this.builtInVersions = new VersionHazards(
+      target.reader,
+      async (key, value) => (await this.open(key, value)).plaintext,
+    );
+  }
 
   /** @throws EtcdscopeError `cancelled`, and whatever reading the writes throws. */
   static async read(target: HazardTarget, writes: CheckedWrites, { signal }: CallOptions = {}): Promise<WriteHazards> {
@@ -96,6 +104,7 @@ export class WriteHazards {
     const found = await Promise.all([
       this.encryption?.find() ?? [],
       this.checkVersions(),
+      this.builtInVersions.find(options),
       this.checkDecoding(options),
       this.checkAddresses(options),
       this.checkParents(options),
@@ -128,6 +137,9 @@ export class WriteHazards {
       return;
     }
     this.addVersion(key, place, decoded.apiVersion);
+    if (place.described.what !== 'customResource' && kindOfResource(place.described.resource) === decoded.kind) {
+      await this.builtInVersions.add(key, decoded, before?.value);
+    }
     const object = objectAt(decoded.object);
     const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
     const isDefinition = decoded.kind === 'CustomResourceDefinition';

@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict';
+import { WriteHazards } from '../../src/capabilities/values/writeHazards';
+import { bytesFromText } from '../../src/core/base/bytes';
+import { type EtcdStore, openEtcd } from '../../src/core/etcd';
+import { placesOf } from '../../src/core/kubernetes/references/objectKinds';
+import { knownKinds } from '../../src/core/kubernetes/schema/schema';
+import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
+import type { AnyObject } from '../support/recordedIncidents';
+
+interface Resource {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly key: Uint8Array;
+  readonly path: string;
+  readonly namespace: string | undefined;
+}
+
+const nameFor = (kind: string) => (kind === 'APIService' ? 'v1.probe.example.com' : 'probe');
+
+/** The API server itself acts on these kinds, so they must be valid. */
+const requiredFields: Readonly<Record<string, object>> = {
+  APIService: { spec: { group: 'probe.example.com', version: 'v1', groupPriorityMinimum: 1, versionPriority: 1 } },
+  PriorityLevelConfiguration: { spec: { type: 'Limited', limited: { limitResponse: { type: 'Reject' } } } },
+  FlowSchema: { spec: { priorityLevelConfiguration: { name: 'catch-all' } } },
+};
+
+describe('the gate, with a real API server', function () {
+  this.timeout(600_000);
+  let plane: ControlPlane;
+  let store: EtcdStore;
+
+  before(async () => {
+    plane = await startControlPlane();
+    // Controllers would act on objects that have nothing but a name.
+    await plane.freeze();
+    store = await openEtcd({ endpoints: plane.etcd.endpoints });
+  });
+  after(async () => {
+    store?.close();
+    await plane?.stop();
+  });
+
+  async function listResources(): Promise<readonly Resource[]> {
+    const { groups }: AnyObject = await plane.api.get('/apis');
+    const resources: Resource[] = [];
+    for (const apiVersion of ['v1', ...groups.map((each: AnyObject) => each.preferredVersion.groupVersion)]) {
+      const base = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`;
+      const served: AnyObject = await plane.api.get(base);
+      for (const { name, kind, namespaced, verbs } of served.resources) {
+        const namespace = namespaced ? 'default' : undefined;
+        const { paths, isGuess } = placesOf({ kind, namespace, name: nameFor(kind) });
+        if (verbs.includes('watch') && !name.includes('/')) {
+          assert.ok(!isGuess, `The directory of ${kind} is known.`);
+          resources.push({
+            apiVersion,
+            kind,
+            namespace,
+            key: bytesFromText(`/registry/${paths[0]}`),
+            path: `${base}/${name}`,
+          });
+        }
+      }
+    }
+    return resources;
+  }
+
+  /** Returns its own type, each other one that our tables have for its kind, and some wrong ones. */
+  function listTypes({ apiVersion, kind }: Resource): readonly { apiVersion: string; kind: string }[] {
+    const versions = [
+      apiVersion,
+      ...knownKinds().flatMap(each => (each.kind === kind ? each.apiVersion : [])),
+      ...['v9', 'v1beta9', 'v2', 'v1beta1'].map(version => apiVersion.replace(/[^/]+$/, version)),
+      ...['v1', 'apps/v1', 'extensions/v1beta1', 'example.com/v1'],
+    ];
+    const kinds = ['Pod', 'Secret', 'Status', `${kind}List`, kind.toLowerCase()].filter(other => other !== kind);
+    return [
+      ...Array.from(new Set(versions), other => ({ apiVersion: other, kind })),
+      ...kinds.map(other => ({ apiVersion, kind: other })),
+    ];
+  }
+
+  async function isRefused(key: Uint8Array, value: Uint8Array): Promise<boolean> {
+    const atRest = { open: async (_: unknown, plaintext: Uint8Array) => ({ plaintext }) };
+    const check = await WriteHazards.read({ reader: store, atRest, connectionId: '' }, [{ key, value }]);
+    return (await check.find()).some(({ isBlocking }) => isBlocking);
+  }
+
+  it('lets through only what it can list, for each built-in kind with a wrong group, version and kind', async () => {
+    const resources = await listResources();
+    assert.ok(resources.length > 50);
+    const faults: string[] = [];
+    for (const resource of resources) {
+      const { key, path, namespace } = resource;
+      for (const type of listTypes(resource)) {
+        const value = bytesFromText(JSON.stringify({ ...type, metadata: { name: nameFor(resource.kind), namespace }, ...requiredFields[resource.kind] }));
+        const name = `${type.kind} of ${type.apiVersion} at ${path}`;
+        if (await isRefused(key, value)) {
+          faults.push(
+            ...(type.apiVersion === resource.apiVersion && type.kind === resource.kind ? [`refused: ${name}`] : []),
+          );
+          continue;
+        }
+        const { revision } = await store.put(key, value);
+        // With an exact revision, the API server reads etcd or its cache as of this write.
+        await plane.api
+          .list(`${path}?resourceVersion=${revision}&resourceVersionMatch=Exact`)
+          .catch(error => faults.push(`${name}: ${String(error).slice(-150)}`));
+        await store.delete(key);
+      }
+    }
+    assert.deepEqual(faults.slice(0, 20), []);
+  });
+});
