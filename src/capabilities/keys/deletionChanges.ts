@@ -32,6 +32,7 @@ import {
   maxListedKeys,
 } from './changeLines';
 import { outcomeSentences } from './outcomeSentences';
+import { describeReachedDirectories } from './reachedDirectories';
 import { lockLine } from './runningProcesses';
 import { canUndo, type UndoableWrite } from './undoableWrite';
 
@@ -145,6 +146,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       confirmLabel: deleteLabel(count),
       lines: [
         connectionLine(configuration),
+        await describeReachedDirectories(store, prefix, count, configuration.delimiter ?? '/'),
         await lockLine(store, first),
         keyMaterialLine(first, cluster.etcdPrefixes),
         await zeroDelimitedText(store, prefix),
