@@ -33,7 +33,7 @@ export async function readTimes(
   for (const [index, row] of rows.entries()) {
     const [from, to] = [
       times.slice(index + 1, index + maxRows).find(Boolean)?.from,
-      times.slice(Math.max(0, index - maxRows), index).findLast(Boolean)?.to,
+      times.slice(Math.max(0, index - maxRows), index).findLast(time => time && !time.isOpenEnded)?.to,
     ];
     row.time ??= !times[index] && from !== undefined && to !== undefined && from <= to ? { from, to } : undefined;
   }
@@ -113,7 +113,7 @@ export function orderTimes(rows: readonly RevisionRow[]): void {
   let earlier = 0;
   for (const row of rows.toReversed()) {
     if (row.time && earlier - row.time.to <= maxShift) {
-      row.time = { from: Math.max(row.time.from, earlier), to: Math.max(row.time.to, earlier) };
+      row.time = { ...row.time, from: Math.max(row.time.from, earlier), to: Math.max(row.time.to, earlier) };
     }
     earlier = recordedTime(row) ?? row.time?.from ?? earlier;
   }

@@ -1,6 +1,7 @@
 /**
  * Relates revisions to times, for everything that shows or asks for one. etcd stores no times. They are known from the
- * responses of the cluster while the extension was connected ({@link RevisionClock}), and from the Leases of Kubernetes (`leaseTimes.ts`).
+ * responses of the cluster while the extension was connected ({@link RevisionClock}), from incremental backups, and from the Leases of Kubernetes
+ * (`leaseTimes.ts`).
  */
 
 import { throwIfAborted, throwUnless } from '../../core/base/errors';
@@ -39,6 +40,10 @@ async function readTime(
   revision: bigint,
   { isExact = false, ...options }: TimeOptions,
 ): Promise<TimeSpan | undefined> {
+  const recorded = reader.recordedTimeOf?.(revision);
+  if (recorded !== undefined) {
+    return { from: recorded, to: recorded };
+  }
   const seen = reader.clock?.timeOf(revision);
   if (seen && seen.to - seen.from <= exact) {
     return seen;
