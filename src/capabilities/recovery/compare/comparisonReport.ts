@@ -104,6 +104,7 @@ function verdictDetail({ comparison, selection: { filter }, routine }: Differenc
     restored > 0 && l10n.t('Not listed, because they were restored and only have new uids: {0}.', keysText(restored)),
     routine > 0 &&
       l10n.t('Not listed, because they change all the time, such as Events and Leases: {0}.', keysText(routine)),
+    l10n.t('Only values are compared, not the leases of the keys.'),
   ]
     .filter(Boolean)
     .join(' ');
