@@ -11,6 +11,13 @@ import { UsageError } from './terminal';
 /** Bytes. etcd accepts 1.5 MiB by default. */
 const maxBytes = 32 * 1024 ** 2;
 
+const problemTexts = {
+  notWhole:
+    'The value is not a whole object. A terminal changes bytes: use kubectl exec and ssh without -t. For several values, or through a terminal, use etcdctl get -w json.',
+  encrypted: 'Some values are encrypted, and no key decrypts them. Give --encryption-configuration.',
+  noKeys: 'etcdctl has found no keys.',
+};
+
 interface DecodeOptions {
   readonly output: 'yaml' | 'json';
   readonly showManagedFields?: boolean;
@@ -20,7 +27,9 @@ interface DecodeOptions {
 export function defineDecode(program: Command, session: Session): void {
   program
     .command('decode')
-    .description('Prints one stored value as kubectl shows it, from a file or from a pipe such as etcdctl get KEY.')
+    .description(
+      'Prints stored values as kubectl shows them: one from etcdctl get KEY, or several from etcdctl get -w json.',
+    )
     .argument('[file]', 'Default: the standard input.')
     .addOption(
       new Option('-o, --output <format>', 'The format of the output.').choices(['yaml', 'json']).default('yaml'),
@@ -36,7 +45,7 @@ async function decode(file: string, { output, showManagedFields }: DecodeOptions
     throw new UsageError('There is no value. Name a file, or use a pipe: etcdctl get KEY | etcdscope decode');
   }
   const { decodeOutput } = await import('../capabilities/browse');
-  const { text, isWhole } = await decodeOutput(
+  const { text, problem } = await decodeOutput(
     input,
     output,
     { hideManagedFields: !showManagedFields },
@@ -48,10 +57,8 @@ async function decode(file: string, { output, showManagedFields }: DecodeOptions
     );
   });
   await terminal.write(text);
-  if (!isWhole) {
-    terminal.warn(
-      'The value is not a whole object. Give one value at a time. A terminal changes bytes: use kubectl exec and ssh without -t.',
-    );
+  if (problem) {
+    terminal.warn(problemTexts[problem]);
     session.exitCode = exitCodes.failed;
   }
 }

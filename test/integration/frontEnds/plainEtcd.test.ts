@@ -3,6 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { openEtcd } from '../../../src/core/etcd';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedSnapshot } from '../../support/kubectlTables';
@@ -45,6 +46,43 @@ describe('the command line in the place of etcdctl', function () {
     assert.match(await run('decode', bytes.subarray(0, 200)), /not a whole object.*exit [12]$/s);
     await etcd.etcdctl(['put', key, 'k8s:enc:aescbc:v1:key1:0123']);
     assert.match(await run('get pods -A -l app=web'), /crashing +<encrypted>.*Not readable/s);
+  });
+
+  it('decodes the JSON of etcdctl and a hex dump, and refuses what a terminal has changed', async () => {
+    etcd = await startEtcd();
+    const key = '/registry/pods/default/crashing';
+    const { bytes } = await runCommandLine(['get', key, '-o', 'raw', '--snapshot', recordedSnapshot]);
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    await store.put(Buffer.from(key), bytes).finally(() => store.close());
+    await etcd.etcdctl(['put', '/text', 'plain']);
+    const json = Buffer.from(await etcd.etcdctl(['get', '--prefix', '/', '-w', 'json']));
+    assert.match(await run('decode', json), /^# \/registry\/pods.*kind: Pod.*\n---\n# \/text\n.*plain.*exit 0$/s);
+    const [pod, text] = JSON.parse((await run('decode -o json', json)).replace(/exit 0$/, ''));
+    assert.deepEqual([pod.key, pod.value.kind, text.key], [key, 'Pod', '/text']);
+    assert.match(
+      await run('decode', Buffer.from(await etcd.etcdctl(['get', '/none', '-w', 'json']))),
+      /no keys.*exit [12]$/s,
+    );
+
+    const dump = [
+      `00000000  ${'61 '.repeat(8)} ${'61 '.repeat(8)} |${'a'.repeat(16)}|`,
+      '*',
+      '00000030  62   |b|',
+      '00000031',
+    ];
+    assert.match(await run('decode', Buffer.from(dump.join('\r\n'))), /(?<!a)a{48}b.*exit 0$/s);
+    const changed = Buffer.from(`${key}\n${bytes.toString('latin1')}\n`.replaceAll('\n', '\r\n'), 'latin1');
+    assert.match(await run('decode', changed), /A terminal changes bytes.*exit [12]$/s);
+  });
+
+  it('names each directory that the deletion of a prefix reaches', async () => {
+    etcd = await startEtcd();
+    for (const key of [...Array.from({ length: 12 }, (_, index) => `/s/db/k${index}`), '/s/db2/k']) {
+      await etcd.etcdctl(['put', key, 'v']);
+    }
+    const ask = async (prefix: string) => (await run(`delete ${prefix} --prefix`)).replaceAll(/\s+/g, ' ');
+    assert.match(await ask('/s/db'), /12 keys in '\/s\/db\/', 1 key in '\/s\/db2\/'\. Did you mean '\/s\/db\/'\?/);
+    assert.doesNotMatch(await ask('/s/db2'), /It reaches/);
   });
 
   it('reads without a quorum, and says that it can be stale', async () => {
