@@ -187,9 +187,7 @@ function streamOf(lineOf: (write: Write) => string) {
         }
       } else if (isInterrupted !== (each !== '')) {
         isInterrupted = !isInterrupted;
-        context.warn?.(
-          isInterrupted ? l10n.t('Reconnecting. {0}', each) : l10n.t('The watch has resumed. No event was lost.'),
-        );
+        context.warn?.(isInterrupted ? l10n.t('Reconnecting. {0}', each) : l10n.t('The watch has reconnected.'));
       }
     }
   };
