@@ -92,7 +92,13 @@ describe('the gate, with a real API server', function () {
     for (const resource of resources) {
       const { key, path, namespace } = resource;
       for (const type of listTypes(resource)) {
-        const value = bytesFromText(JSON.stringify({ ...type, metadata: { name: nameFor(resource.kind), namespace }, ...requiredFields[resource.kind] }));
+        const value = bytesFromText(
+          JSON.stringify({
+            ...type,
+            metadata: { name: nameFor(resource.kind), namespace },
+            ...requiredFields[resource.kind],
+          }),
+        );
         const name = `${type.kind} of ${type.apiVersion} at ${path}`;
         if (await isRefused(key, value)) {
           faults.push(
@@ -108,6 +114,6 @@ describe('the gate, with a real API server', function () {
         await store.delete(key);
       }
     }
-    assert.deepEqual(faults.slice(0, 20), []);
+    assert.deepEqual(faults, []);
   });
 });

@@ -6,6 +6,7 @@ export interface Hazard {
     | 'unusedKey'
     | 'undecodable'
     | 'unknownVersion'
+    | 'invalid'
     | 'takenAddress'
     | 'uncheckedAddress'
     | 'missingParent'

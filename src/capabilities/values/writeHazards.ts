@@ -15,6 +15,7 @@ import { isBeingDeleted, type JsonObject, listAt, objectAt, objectsAt, textAt } 
 import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../core/kubernetes/registryObjects';
 import { type Address, addressesOfService } from '../../core/kubernetes/serviceAddresses';
+import { validateInThread } from '../../core/kubernetes/thread';
 import { withCurrentStates } from '../../core/writes/changePlan';
 import { type AddressConflict, findConflicts } from '../../core/writes/restoration/addresses';
 import { isReadByApiServer } from '../../core/writes/restoration/apiServers';
@@ -50,6 +51,9 @@ export type CheckedWrites = Iterable<CheckedWrite> | AsyncIterable<CheckedWrite>
 const maxPluginCalls = 1000;
 const definitionsAtOnce = 8;
 
+/** The API server itself acts on these, and relies on their being valid: that of Kubernetes 1.34.3 crashed otherwise. */
+const kindsOfApiServer: ReadonlySet<unknown> = new Set(['APIService', 'FlowSchema', 'PriorityLevelConfiguration']);
+
 /** Reads the values of some writes once, and keeps only what can be compared with the cluster again right before they are made. */
 export class WriteHazards {
   private readonly written = new Set<string>();
@@ -62,6 +66,7 @@ export class WriteHazards {
   private readonly definitions = new Map<string, JsonObject>();
   private readonly losingVersions: Uint8Array[] = [];
   private readonly undecodable: Uint8Array[] = [];
+  private readonly invalid: Uint8Array[] = [];
   private readonly services: Returning<readonly Address[]>[] = [];
   private readonly children = new Map<
     string,
@@ -111,7 +116,13 @@ export class WriteHazards {
     ]);
     const { unfinished: keys } = this;
     const finalizers: Hazard = { code: 'lastFinalizer', isBlocking: false, keys, sentence: lastFinalizerText(keys) };
-    return [...found.flat(), finalizers].filter(hazard => hazard.keys.length > 0);
+    const invalid: Hazard = {
+      code: 'invalid',
+      isBlocking: true,
+      keys: this.invalid,
+      sentence: invalidText(this.invalid),
+    };
+    return [...found.flat(), invalid, finalizers].filter(hazard => hazard.keys.length > 0);
   }
 
   private async add({ key, value, before }: CheckedWrite): Promise<void> {
@@ -143,7 +154,8 @@ export class WriteHazards {
     const object = objectAt(decoded.object);
     const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
     const isDefinition = decoded.kind === 'CustomResourceDefinition';
-    const needsFormer = before && (isService || isDefinition || isBeingDeleted(decoded.object));
+    const mustBeValid = place.described.what !== 'customResource' && kindsOfApiServer.has(decoded.kind);
+    const needsFormer = before && (isService || isDefinition || mustBeValid || isBeingDeleted(decoded.object));
     const former = needsFormer ? objectAt(decodeValue(key, (await this.open(key, before.value)).plaintext).object) : {};
     if (isService) {
       this.addService(
@@ -153,6 +165,9 @@ export class WriteHazards {
     }
     if (isDefinition) {
       this.addDefinition(key, object, former);
+    }
+    if (mustBeValid && (await isInvalid(object, before && former))) {
+      this.invalid.push(key);
     }
     if (hasLostLastFinalizer(former, object)) {
       this.unfinished.push(key);
@@ -287,6 +302,18 @@ export class WriteHazards {
     );
     return [{ code: 'missingParent', isBlocking: true, keys, sentence }];
   }
+}
+
+async function isInvalid(object: JsonObject, stored: JsonObject | undefined): Promise<boolean> {
+  const { refusals } = await validateInThread(object, stored);
+  return refusals.length > 0;
+}
+
+function invalidText(keys: readonly Uint8Array[]): string {
+  return l10n.t(
+    'The API server would refuse {0}. It acts on such objects itself, and can crash on one that is not valid. Apply it with kubectl instead.',
+    namesOf(keys),
+  );
 }
 
 function lastFinalizerText(keys: readonly Uint8Array[]): string {

@@ -30,6 +30,17 @@ const service = (name: string, clusterIP: string, nodePort: number) =>
     { name },
     { spec: { type: 'NodePort', clusterIP, ports: [{ port: 80, targetPort: 80, protocol: 'TCP', nodePort }] } },
   );
+const flowSchema = (type: string) =>
+  json({
+    apiVersion: 'flowcontrol.apiserver.k8s.io/v1',
+    kind: 'FlowSchema',
+    metadata: { name: 'a', uid: 'u' },
+    spec: {
+      priorityLevelConfiguration: { name: 'catch-all' },
+      matchingPrecedence: 1000,
+      distinguisherMethod: { type },
+    },
+  });
 const deleted = { deletionTimestamp: '2026-01-01T00:00:00Z' };
 const secretKey = '/registry/secrets/shop/a';
 const withRetiredKey = bytesFromText(`k8s:enc:aescbc:v1:retired:${'x'.repeat(48)}`);
@@ -69,6 +80,18 @@ const hazards = {
     value: core('Gadget', {}, { apiVersion: 'example.com/v1' }),
     former: core('Gadget', {}, { apiVersion: 'example.com/v2' }),
     expected: /does not have its apiVersion|could not decode|^undecodable/,
+  },
+  'an invalid object on which the API server acts': {
+    key: '/registry/flowschemas/a',
+    value: flowSchema('ByColor'),
+    former: flowSchema('ByUser'),
+    expected: /acts on such objects itself/,
+  },
+  'a version that Kubernetes does not have': {
+    key: '/registry/configmaps/shop/a',
+    value: core('ConfigMap', {}, { apiVersion: 'v9' }),
+    former: core('ConfigMap', {}),
+    expected: /v9/,
   },
   'the last finalizer': {
     key: '/registry/configmaps/shop/a',
@@ -244,17 +267,20 @@ describe('the gate for writes', function () {
     }
   });
 
-  it('warns if the stored Secrets are encrypted differently, whatever the configuration has', async () => {
+  it('objects if the stored Secrets are encrypted differently, whatever the configuration has', async () => {
     const secret = (keyName: 'one' | 'two') => sealed.seal(bytesFromText(secretKey), core('Secret', {}), keyName);
-    for (const [stored, restored] of [
-      [secret('one'), secret('two')],
-      [secret('two'), secret('one')],
-      [secret('one'), core('Secret', {})],
+    const refusal = /^2 .*Nothing was written.*list secrets in any namespace/;
+    const warning = /^1 .*▲ Restored.*list secrets in any namespace/;
+    // The configuration writes with 'one'. For 'two', neither it nor a stored object speaks.
+    for (const [stored, restored, expected] of [
+      [secret('one'), secret('two'), refusal],
+      [secret('two'), secret('one'), warning],
+      [secret('one'), core('Secret', {}), warning],
     ] as const) {
       await put('/registry/secrets/shop/other', stored);
       const { revision } = await put(secretKey, restored);
       await store.delete(bytesFromText(secretKey));
-      assert.match(await run(restore(secretKey, revision)), /^1 .*▲ Restored.*list secrets in any namespace/);
+      assert.match(await run(restore(secretKey, revision)), expected);
     }
   });
 
