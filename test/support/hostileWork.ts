@@ -3,6 +3,7 @@
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { schedules } from '../../src/capabilities/backups/schedule/backupScript';
 import { cronJobFiles } from '../../src/capabilities/backups/schedule/cronJob';
+import { readEtcdctlJson, readHexDump } from '../../src/capabilities/browse/pastedValues';
 import { keyQuery } from '../../src/capabilities/search/keyQuery';
 import { positionOfByte } from '../../src/capabilities/values/encodeDocument';
 import { keepLineEndings } from '../../src/capabilities/values/lineEndings';
@@ -308,6 +309,8 @@ export const workOnTexts: readonly HostileWork<string>[] = [
 ];
 
 export const workOnValues: readonly HostileWork<Uint8Array>[] = [
+  { name: 'JSON of etcdctl', run: value => readEtcdctlJson(Buffer.concat([Buffer.from('{"header":'), value])) },
+  { name: 'hex dump', run: value => readHexDump(Buffer.concat([Buffer.from('00000000  '), value]), 2 ** 20) },
   { name: 'change of users', run: value => new UsersAndRoles(new Map()).apply(new SmallMessage(value)) },
   { name: 'next record of a log', run: value => new LogRecords(Buffer.from(value)).skipCorrupted() },
   { name: 'document', run: value => identityMismatches(key, decodeValue(key, value), registryPrefixes) },

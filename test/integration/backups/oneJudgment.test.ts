@@ -53,7 +53,7 @@ describe('the judgment of a backup @newEtcd', function () {
     const checks: { id: string; level: string; sentence: string }[] = JSON.parse(stdout).rows[0].checks;
     const own = checks.filter(({ id }) => id === 'integrity' || id === 'alarms');
     const text = own.map(({ sentence }) => sentence).join(' ');
-    const isUsable = own.every(({ level }) => level === 'good');
+    const isUsable = own.every(({ level }) => level !== 'bad');
     return { isUsable, revision: findNumber(/at revision ([\d,]*\d)/, text), text };
   }
 
@@ -137,6 +137,16 @@ describe('the judgment of a backup @newEtcd', function () {
     await expectAgreement(second, 14);
     await expectAgreement(join(fixtures, 'backups/k0s-backup.tar.gz'), 1462);
     await expectAgreement(join(fixtures, 'kubernetes-a/snapshot.db.gz'), 1460);
+  });
+
+  it('is the same for every other snapshot of the fixtures @slow', async function () {
+    this.timeout(900_000);
+    const names = (await readdir(fixtures, { recursive: true })).filter(name => name.endsWith('.db.gz'));
+    assert.ok(names.length > 70);
+    for (const name of names) {
+      const path = join(fixtures, name);
+      await expectAgreement(path, (await read(path)).revision ?? assert.fail(name));
+    }
   });
 
   it('is the same for stores with a part that is missing, cut or changed', async () => {

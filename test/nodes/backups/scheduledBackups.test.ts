@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { copyFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { foundEmptyCluster, pki, untilKubectlWrites, whileDown } from '../../support/nodes/stagedFaults';
 import { type Nodes, startNodes } from '../../support/nodes/startNodes';
 import { orSkip } from '../../support/reach/debianPrograms';
+import { repositoryRoot } from '../../support/repositoryRoot';
 
 const check =
   'snapshot check cp1:/var/backups/etcd --ssh cp1 --pki cp1:/var/backups/kubernetes-pki --encryption-configuration /share/keys.json';
@@ -37,6 +40,18 @@ describe('scheduled backups of a real node', function () {
     assert.match((await nodes.on('desk', `set +e; etcdscope ${args} 2>&1; echo exit $?`)).trim(), expected);
   }
 
+  it('can be a store of incremental backups that only root can read', async () => {
+    await nodes.reset(1);
+    await copyFile(join(repositoryRoot, 'test/fixtures/backups/gardener-stores.tar.gz'), join(nodes.share, 'stores.tgz'));
+    await nodes.on('cp1', 'tar -xzf /share/stores.tgz -C /root');
+    const store = '/root/gardener/lzw/v2';
+    await expectOutput(`snapshot check cp1:${store} --max-age 999999h`, /All parts are intact.*revision 16\..*exit 0$/s);
+    const newest = (await nodes.on('cp1', `ls ${store}/Incr-00000015*`)).trim();
+    await expectOutput(`snapshot rebuild --from cp1:${newest}`, /6 keys at revision 16/);
+    await nodes.on('cp1', `rm ${store}/Incr-00000011*`);
+    await expectOutput(`snapshot check cp1:${store}`, /lacks the revisions 11 to 14.*exit 1$/s);
+  });
+
   it('pass the check, which finds each fault that a repair refuses too', async () => {
     await nodes.reset(1);
     await nodes.on(
@@ -46,7 +61,7 @@ describe('scheduled backups of a real node', function () {
       kubectl -n kube-system create configmap kube-root-ca.crt --from-file=${pki}/ca.crt || true
       ${installSchedule}`,
     );
-    await expectOutput(check, /has passed all checks.*decrypt.*key1.*exit 0$/s);
+    await expectOutput(check, /is recent and intact.*decrypt.*key1.*exit 0$/s);
     await nodes.on('cp1', 'systemctl stop etcd-backup.timer; sleep 5; cp /var/backups/etcd/*.db /root/good.db');
     await expectOutput(`${check} --max-age 5s`, /too old.*exit 1$/s);
 

@@ -85,12 +85,13 @@ function judgeIntegrity(description: SnapshotDescription, kine: KineOrigin | und
   if (kine || description.digest !== 'absent') {
     return { level: level === 'information' ? 'warning' : level, sentence: `${sentence}. ${detail}`.trim() };
   }
+  const { keys, revision } = description.status;
   // A copy of a database ends with a whole page. Padding, as on a tape, hides the digest of a snapshot.
   return {
     level: description.fileSize % description.pageSize === 0 ? 'warning' : 'bad',
-    sentence: l10n.t(
+    sentence: `${l10n.t(
       'The file does not end with a digest, so its values are not verified. etcdutl restores it only with --skip-hash-check.',
-    ),
+    )} ${l10n.t('It has {keys} at revision {revision}.', { keys: keysText(keys), revision: numberText(revision) })}`,
   };
 }
 
