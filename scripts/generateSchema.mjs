@@ -54,7 +54,9 @@ const alternatives = ['JSONSchemaPropsOrArray', 'JSONSchemaPropsOrBool', 'JSONSc
 /** Short package name → { apiVersion, messages: name → { mark, fields: number → line } }. */
 const table = new Map();
 /** Newest first. @type {{ name: string, folder: string }[]} `folder` holds Go packages by their import path. */
-const sources = openshift ? fromOpenShift(openshift) : [...(source ? fromFolder(source) : []), ...(await fetchKubernetesSources(refresh))];
+const sources = openshift
+  ? fromOpenShift(openshift)
+  : [...(source ? fromFolder(source) : []), ...(await fetchKubernetesSources(refresh))];
 
 for (const { folder } of sources) {
   const files = readdirSync(folder, { recursive: true });

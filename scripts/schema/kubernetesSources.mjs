@@ -34,4 +34,3 @@ export async function fetchKubernetesSources(refresh) {
 export function shortPackage(name) {
   return apiPackages.map(pattern => pattern.exec(name)?.groups?.short).find(short => short !== undefined);
 }
-
