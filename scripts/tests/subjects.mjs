@@ -88,6 +88,7 @@ const subjects = {
       'repairs',
       'restrictedMode',
       'secretData',
+      'storedVersions',
       'workspaceFolder',
     ],
   },

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { type BackupChain, listLeftOut, type OmissionReason } from '../core/snapshot/increments/backupChain';
+import { type BackupChain, listLeftOut } from '../core/snapshot/increments/backupChain';
+import type { LeftOutReason } from '../core/snapshot/increments/backupParts';
 import { firstNames, nameText, numberText } from '../report/messageText';
 
 const maxNamed = 3;
@@ -12,7 +13,7 @@ export function describeLeftOut(chain: BackupChain): readonly string[] {
   if (leftOut.length === 0) {
     return [];
   }
-  const name = (reason: OmissionReason) => {
+  const name = (reason: LeftOutReason) => {
     const names = leftOut.filter(part => part.leftOut === reason).map(({ path }) => basename(path));
     return firstNames(names, maxNamed, nameText);
   };

@@ -5,8 +5,12 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { makeOwnFolder, removeLeftFolders } from '../../core/base/ownNames';
 import { isCompressed, readFormat } from '../../core/snapshot/archive/unpacking';
-import type { ChainPart } from '../../core/snapshot/increments/backupChain';
-import { type BackupPart, type BackupStore, chooseParts } from '../../core/snapshot/increments/backupParts';
+import {
+  type BackupPart,
+  type BackupStore,
+  type ChainPart,
+  chooseParts,
+} from '../../core/snapshot/increments/backupParts';
 import { classifyFailure } from '../../core/snapshot/increments/incrementEvents';
 import { type FullBackup, type OpenedParts, openIncrements } from '../../core/snapshot/increments/openIncrements';
 import { describeSnapshot } from '../../core/snapshot/openSnapshot';

@@ -24,6 +24,28 @@ export interface BackupStore {
   readonly end: BackupPart;
 }
 
+/** `afterGap` is intact as far as is known, but does not continue the parts that were used. */
+export type LeftOutReason = 'corrupted' | 'unreadable' | 'afterGap';
+
+export interface ChainPart {
+  readonly path: string;
+  /** Absent if it was used. */
+  readonly leftOut?: LeftOutReason;
+}
+
+/** How far the parts of a backup lead. */
+export interface UsedParts {
+  /** In order. */
+  readonly parts: readonly ChainPart[];
+  /** The last revision of the parts that were used, and the number of keys that exist then. */
+  readonly revision: bigint;
+  readonly keys: number;
+  /** When that revision was written, in milliseconds since 1970; undefined if no incremental backup records it. */
+  readonly time: number | undefined;
+  /** The revisions that no file has, if later parts are left out for that. */
+  readonly missing: { readonly from: bigint; readonly to: bigint } | undefined;
+}
+
 /** A revision, or a time in milliseconds since 1970. */
 export type Moment = { readonly revision: bigint } | { readonly time: number };
 

@@ -8,7 +8,7 @@ import { objectAt, tryParseJson } from '../../kubernetes/json';
 import { isUnsupported } from '../archive/fileFormat';
 import { notUnpacked } from '../archive/notUnpacked';
 import { decompress, readFormat, tooLarge, unpackError } from '../archive/unpacking';
-import type { OmissionReason } from './backupChain';
+import type { LeftOutReason } from './backupParts';
 
 /** A change of a key, with the time at which the backup tool received it. */
 export interface IncrementEvent {
@@ -50,7 +50,7 @@ export async function readIncrement(path: string): Promise<readonly IncrementEve
 }
 
 /** Returns what an error says about a part of a backup; undefined if it is about this machine, such as a full disk. */
-export function classifyFailure(error: unknown): OmissionReason | undefined {
+export function classifyFailure(error: unknown): LeftOutReason | undefined {
   if (hasCode(error, 'file.unreadable', 'snapshot.unreadable')) {
     return 'unreadable';
   }

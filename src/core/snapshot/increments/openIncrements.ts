@@ -5,7 +5,7 @@ import { type JobOptions, runInThread } from '../jobs/runJob';
 import { openForReading } from '../openSnapshot';
 import type { SnapshotDescription } from '../snapshotDescription';
 import { WriteAheadLog } from '../wal/writeAheadLog';
-import type { ChainPart } from './backupChain';
+import type { ChainPart } from './backupParts';
 
 export interface IncrementOptions extends JobOptions {
   /** An empty folder for the values, which only the user can read. It must remain until the log is closed. */

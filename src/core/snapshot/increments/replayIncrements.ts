@@ -11,7 +11,7 @@ import { buildRecordedIndex } from '../wal/recordedIndex';
 import { RecordedRows } from '../wal/recordedRows';
 import { Replay } from '../wal/replay';
 import type { ReplayedLog } from '../wal/replayLog';
-import type { BackupChain, ChainPart } from './backupChain';
+import type { ChainPart, UsedParts } from './backupParts';
 import { classifyFailure, type IncrementEvent, readIncrement } from './incrementEvents';
 import { fullSource, mergeIncrements } from './mergeIncrements';
 
@@ -40,7 +40,7 @@ export interface ReplayedIncrements {
   /** For each of the last revisions its time in milliseconds since 1970, or NaN. */
   readonly recorded: Float64Array;
   /** Its parts are only the incremental backups. */
-  readonly chain: Omit<BackupChain, 'base'>;
+  readonly chain: UsedParts;
 }
 
 /** In bytes: positions of values have 32 bits. */
@@ -114,7 +114,7 @@ export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<n
   };
 }
 
-type AppliedIncrements = Pick<BackupChain, 'parts' | 'time' | 'missing'>;
+type AppliedIncrements = Pick<UsedParts, 'parts' | 'time' | 'missing'>;
 
 async function* applyIncrements(
   paths: readonly string[],
@@ -123,7 +123,7 @@ async function* applyIncrements(
 ): AsyncGenerator<number, AppliedIncrements> {
   const parts: ChainPart[] = [];
   let time: number | undefined;
-  const endBefore = (index: number, missing?: BackupChain['missing']): AppliedIncrements => {
+  const endBefore = (index: number, missing?: UsedParts['missing']): AppliedIncrements => {
     const rest = paths.slice(index).map((path): ChainPart => ({ path, leftOut: 'afterGap' }));
     return { parts: [...parts, ...rest], time, missing };
   };

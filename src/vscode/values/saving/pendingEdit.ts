@@ -1,5 +1,5 @@
 import type { OpenedValue } from '../../../capabilities/encryption/atRest/atRestValues';
-import { readDefinition } from '../../../capabilities/values/clusterObjects';
+import { readDefinition } from '../../../capabilities/values';
 import {
   type DocumentText,
   encodeUnrecorded,

@@ -210,7 +210,7 @@ const description = {
   status: { hash: 1, revision: 1460n, totalKey: 707, keys: 707, totalSize: 4096, version: '3.6.0' },
   ...{ digest: 'right', extraBytes: 0, fileSize: 40_992, pageSize: 4096, pages: 10, freePages: 1, validMetaPages: 2 },
   ...{ buckets: [], members: [], removedMembers: [], alarms: [], users: [], roles: [], leases: [] },
-  ...{ isAuthEnabled: false, damage: { unreadablePages: 0, firstPages: [] } },
+  ...{ isAuthEnabled: false, invalidBuckets: [], damage: { unreadablePages: 0, firstPages: [] } },
 } as unknown as SnapshotDescription;
 const fileGaps: Readonly<Record<string, (facts: SnapshotDescription) => SnapshotDescription>> = {
   'a digest': facts => ({ ...facts, digest: 'absent' }),
