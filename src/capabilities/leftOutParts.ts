@@ -20,6 +20,11 @@ export function describeLeftOut(chain: BackupChain): readonly string[] {
   const sentences = [
     name('corrupted') && l10n.t('A part of the backup is corrupted or incomplete: {0}.', name('corrupted')),
     name('unreadable') && l10n.t('A part of the backup cannot be read here: {0}.', name('unreadable')),
+    name('contradicts') &&
+      l10n.t(
+        'A part of the backup has different changes than the one before it, for the same revisions: {0}.',
+        name('contradicts'),
+      ),
     missing && l10n.t('The backup lacks the revisions {0} to {1}.', numberText(missing.from), numberText(missing.to)),
     l10n.t('It ends at revision {0}.', numberText(revision)),
     name('afterGap') && l10n.t('These later parts are left out: {0}.', name('afterGap')),

@@ -25,7 +25,7 @@ export interface BackupStore {
 }
 
 /** `afterGap` is intact as far as is known, but does not continue the parts that were used. */
-export type LeftOutReason = 'corrupted' | 'unreadable' | 'afterGap';
+export type LeftOutReason = 'corrupted' | 'unreadable' | 'contradicts' | 'afterGap';
 
 export interface ChainPart {
   readonly path: string;

@@ -11,7 +11,7 @@ import { buildRecordedIndex } from '../wal/recordedIndex';
 import { RecordedRows } from '../wal/recordedRows';
 import { Replay } from '../wal/replay';
 import type { ReplayedLog } from '../wal/replayLog';
-import type { ChainPart, UsedParts } from './backupParts';
+import { type ChainPart, type LeftOutReason, parsePart, type UsedParts } from './backupParts';
 import { classifyFailure, type IncrementEvent, readIncrement } from './incrementEvents';
 import { fullSource, mergeIncrements } from './mergeIncrements';
 
@@ -123,6 +123,7 @@ async function* applyIncrements(
 ): AsyncGenerator<number, AppliedIncrements> {
   const parts: ChainPart[] = [];
   let time: number | undefined;
+  let previous: readonly IncrementEvent[] = [];
   const endBefore = (index: number, missing?: UsedParts['missing']): AppliedIncrements => {
     const rest = paths.slice(index).map((path): ChainPart => ({ path, leftOut: 'afterGap' }));
     return { parts: [...parts, ...rest], time, missing };
@@ -140,6 +141,12 @@ async function* applyIncrements(
       parts.push({ path, leftOut });
       return endBefore(index + 1);
     }
+    const flaw = isStart ? undefined : findFlaw(path, all, previous);
+    if (flaw) {
+      parts.push({ path, leftOut: flaw });
+      return endBefore(index + 1);
+    }
+    previous = all;
     // A full backup can have more revisions than its name says, and incremental ones can overlap.
     const events = isStart ? all : all.filter(({ modRevision }) => modRevision > replay.revision);
     const first = events[0]?.modRevision ?? 0n;
@@ -155,6 +162,29 @@ async function* applyIncrements(
     yield (index + 1) / paths.length;
   }
   return endBefore(paths.length);
+}
+
+/** A digest proves only that a file is as it was written. Its name says where it must end, and an overlap must agree. */
+function findFlaw(
+  path: string,
+  events: readonly IncrementEvent[],
+  previous: readonly IncrementEvent[],
+): LeftOutReason | undefined {
+  if ((events.at(-1)?.modRevision ?? 0n) < (parsePart(path)?.last ?? 0n)) {
+    return 'corrupted';
+  }
+  const sharedWith = (own: readonly IncrementEvent[], other: readonly IncrementEvent[]) => {
+    const first = other[0]?.modRevision ?? 0n;
+    const last = other.at(-1)?.modRevision ?? 0n;
+    return own.filter(({ modRevision }) => modRevision >= first && modRevision <= last);
+  };
+  const expected = sharedWith(previous, events);
+  const repeated = sharedWith(events, previous);
+  const isRepeated = ({ key, value, isDeletion }: IncrementEvent, index: number) => {
+    const other = repeated[index];
+    return other?.isDeletion === isDeletion && other.key.equals(key) && other.value.equals(value);
+  };
+  return repeated.length === expected.length && expected.every(isRepeated) ? undefined : 'contradicts';
 }
 
 function countKeys({ keys }: Replay): number {
