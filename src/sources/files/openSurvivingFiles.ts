@@ -5,7 +5,15 @@ import type { SurvivingFiles } from '../../capabilities/source';
 import { EtcdscopeError } from '../../core/base/errors';
 import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
-import { endStoreAt, findStore, listParts, type Moment, parsePart } from '../../core/snapshot/increments/backupParts';
+import { listLeftOut } from '../../core/snapshot/increments/backupChain';
+import {
+  chooseParts,
+  endStoreAt,
+  findStore,
+  listParts,
+  type Moment,
+  parsePart,
+} from '../../core/snapshot/increments/backupParts';
 import type { RebuildSource } from '../../core/snapshot/rebuild/rebuildSnapshot';
 import { openFileSource } from '../openFileSource';
 import type { FileOpening } from './fileOpening';
@@ -44,7 +52,10 @@ export async function withSurvivingFiles<T>(
       sources,
       openHistory: () =>
         first ? openFileSource(first, { signal, logs, databases }) : openFileSource(alone, { signal }),
-      upTo: async later => (sources.some(({ chain }) => chain) ? open(later) : files),
+      upTo: async later => {
+        const areCovered = await Promise.all(sources.map(source => covers(source, later)));
+        return areCovered.every(Boolean) ? files : open(later);
+      },
     };
     return files;
   };
@@ -53,6 +64,15 @@ export async function withSurvivingFiles<T>(
   } finally {
     await Promise.all(unpacked.map(each => each.remove()));
   }
+}
+
+/** Returns false if a moment requires different parts of a store. Otherwise, the later parts show what is discarded. */
+async function covers({ name, chain }: RebuildSource, moment: Moment): Promise<boolean> {
+  const store = chain && (await findStore(name));
+  if (!store) {
+    return true;
+  }
+  return listLeftOut(chain).length === 0 && chooseParts(store).includes(endStoreAt(store, moment).end);
 }
 
 /** An incremental backup stands for all parts before it, so those of one folder are one source. */

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cp, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -161,6 +161,20 @@ describe('the judgment of a backup @newEtcd', function () {
     await rm(gap.parts[1]);
     await expectAgreement(gap.store, 5, /lacks the revisions 6 to 14/);
 
+    const short = await copyStore('none');
+    await rename(short.parts[3], short.parts[3].replace('00000016', '00000099'));
+    await expectAgreement(short.store, 14, /corrupted or incomplete: \W?Incr-00000015-00000099/);
+
+    const twice = await copyStore('none');
+    const events = (await readFile(twice.parts[3])).subarray(0, -32);
+    await writeFile(`${twice.parts[3]}1`, withDigest(events));
+    await expectAgreement(twice.store, 16);
+    await writeFile(
+      `${twice.parts[3]}1`,
+      withDigest(Buffer.from(String(events).replace('"key":"L2Fw', '"key":"L2Jw'))),
+    );
+    await expectAgreement(twice.store, 16, /different changes than the one before it/);
+
     const changed = await copyStore('none');
     await writeFile(changed.parts[0], (await readFile(changed.parts[0])).fill(0, 36_864));
     await expectAgreement(changed.store, undefined, /digest|changed after it was saved/);
@@ -235,6 +249,7 @@ describe('the judgment of a backup @newEtcd', function () {
       const from = revision > 10 && revision < 16 ? original : store;
       const { text } = await run('snapshot', 'rebuild', file, '--from', from, `--at=${revision}`);
       assert.doesNotMatch(text, /not usable/);
+      assert.match(text, revision < 16 ? /revisions \d+ to 16:|goes on to revision 16/ : /^/);
       const { stdout } = await run('export', '/app/', '--snapshot', original, `--at=${revision}`, '-o', 'script');
       assert.equal(await readKeys(file), stdout);
       assert.notEqual(stdout, '', text);

@@ -45,6 +45,7 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
       signal,
       onProgress: progress,
     });
+    const newest = Math.max(...all.sources.map(({ chain }) => Number(chain?.revision ?? 0)));
     const usersFrom = account.usersFrom ?? findUsersFrom(survivingFiles.sources, account);
     return {
       path: given.file,
@@ -53,6 +54,7 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
       ...account,
       usersFrom,
       faults,
+      unreadUpTo: newest > account.lastRevision ? newest : undefined,
       isCertain: isCertain({ ...account, usersFrom }) && faults.length === 0,
     };
   },

@@ -35,6 +35,8 @@ export interface Rebuilt extends RebuildAccount {
   readonly isCertain: boolean;
   /** Why a backup among them is not usable as it is, as sentences. */
   readonly faults?: readonly string[];
+  /** The last revision of a store, if its later parts were not read. */
+  readonly unreadUpTo?: number | undefined;
   /** If a time was asked for: when the revision is last known to have been the current one, in milliseconds since 1970. */
   readonly knownAt?: number | undefined;
 }
@@ -55,6 +57,11 @@ export function rebuildView(rebuilt: Rebuilt): ReportView<RebuildButton> {
       l10n.t(
         'The cluster had {0} members. One that is not among the sources can have later writes.',
         numberText(members.length),
+      ),
+    rebuilt.unreadUpTo !== undefined &&
+      l10n.t(
+        'The store goes on to revision {0}. A restore also discards the writes in its later parts, which are not listed here.',
+        numberText(rebuilt.unreadUpTo),
       ),
     rebuilt.raisedRevision !== undefined &&
       l10n.t('A cluster that is restored from it starts at revision {0}.', numberText(rebuilt.raisedRevision)),
