@@ -10,6 +10,7 @@ import {
 import { keyText } from '../../../core/keyspace/keyText';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { patient } from '../../../report/etcdctlCommand';
+import { describeLastResort } from '../../../report/lastResort';
 import { levelOfStatus } from '../../../report/levels';
 import { firstNames, numberText, shortened } from '../../../report/messageText';
 import { rewriteCommands } from '../../../report/rewriteCommands';
@@ -179,9 +180,11 @@ function texts(): Texts {
       explanation: [
         reason,
         l10n.t(
-          'Check with `kubectl get` before you change anything. If the API server cannot read one of them, it cannot list {resource}. In that case, open the object and restore an earlier revision from its history, or from a snapshot. Delete its key only if there is none.',
+          'Check with `kubectl get` before you change anything. If the API server cannot read one of them, it cannot list {resource}. In that case, open the object and restore an earlier revision from its history, or from a snapshot.',
           { resource },
         ),
+        describeLastResort(),
+        l10n.t('With an older release, delete its key.'),
         l10n.t('After that, controllers can take up to 30 seconds to see changes to this resource again.'),
       ].join(' '),
       commands: get,
@@ -194,6 +197,8 @@ function texts(): Texts {
           'If the API servers use this configuration, they cannot list {resource}. Otherwise, choose the file that they use, and audit again.',
           { resource },
         ),
+        l10n.t('If the key is lost, restore the objects from a backup.'),
+        describeLastResort(),
       ].join(' '),
       actions: ['chooseConfiguration'],
     }),
