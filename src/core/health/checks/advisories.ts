@@ -29,6 +29,13 @@ export interface Advisory {
   readonly needsSingleMember?: true;
   /** Only clusters with several members are affected. */
   readonly needsSeveralMembers?: true;
+  /** The line with which it ends a member, for a diagnosis. */
+  readonly ending?: {
+    readonly pattern: RegExp;
+    readonly fixedIn: string;
+    /** Its number in etcd-io/etcd. */
+    readonly issue: number;
+  };
 }
 
 /** The source is etcd's changelog (etcd-io/etcd, CHANGELOG) unless a different one is given. */
@@ -39,6 +46,14 @@ export const advisories: readonly Advisory[] = [
   { id: 'defragmentationCorruption', severity: 'critical', affected: ['3.4.0-3.4.3'] },
   // etcd-io/etcd#14685
   { id: 'defragmentationCrash', severity: 'warning', affected: ['3.5.0-3.5.5'] },
+  // etcd-io/etcd#13348 is the fix.
+  {
+    id: 'removedMemberPanic',
+    severity: 'note',
+    affected: ['3.5.0-3.5.0'],
+    needsSeveralMembers: true,
+    ending: { pattern: /unexpected removal of unknown remote peer/, fixedIn: '3.5.1', issue: 13119 },
+  },
   // Triggered by a defragmentation while the member applies a snapshot from the leader (etcd-io/etcd#20650).
   {
     id: 'defragmentationDuringSnapshot',
@@ -64,7 +79,13 @@ export const advisories: readonly Advisory[] = [
   // Fixed in steps: etcd-io/etcd#19557 in 3.5.20, #20793 in 3.5.24, #20967 in 3.5.26. The upgrade guide requires 3.5.32.
   { id: 'zombieMembers', severity: 'note', affected: ['3.5.0-3.5.25'] },
   // Any later restart can fail, not only the promotion (etcd-io/etcd#20387).
-  { id: 'learnerPromotion', severity: 'warning', affected: ['3.6.0-3.6.3'], needsSeveralMembers: true },
+  {
+    id: 'learnerPromotion',
+    severity: 'warning',
+    affected: ['3.6.0-3.6.3'],
+    needsSeveralMembers: true,
+    ending: { pattern: /failed to nodeToMember|too many learner members/, fixedIn: '3.6.4', issue: 20340 },
+  },
   // Occurs if the member's database is ahead of its write-ahead log, as after a crash (etcd-io/etcd#22646).
   { id: 'forceNewCluster', severity: 'note', affected: ['3.5.0-3.5.35', '3.6.0-3.6.16', '3.7.0-3.7.3'] },
   // Several calls do not check permissions (GHSA-q8m4-xhhv-38mg).
