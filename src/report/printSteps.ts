@@ -77,9 +77,15 @@ function enforceOrder(blocks: readonly Block[]): void {
 }
 
 function printBlock({ node, type, lines }: Block, run: string): string {
-  const onNode = node.host ? l10n.t('On {0}, as root:', shortened(node.host)) : l10n.t('On one member, as root:');
   const body = type === 'node' || type === 'local' ? [writeScript(node, run, lines)] : lines;
-  return [comment(type === 'local' ? l10n.t('On this machine:') : onNode), ...body].join('\n');
+  return [comment(type === 'local' ? l10n.t('On this machine:') : describePlace(node)), ...body].join('\n');
+}
+
+function describePlace(node: NodeSetup): string {
+  if (!distributionOf(node).hasShell) {
+    return l10n.t('By hand, with the tools of {0}:', distributionOf(node).label);
+  }
+  return node.host ? l10n.t('On {0}, as root:', shortened(node.host)) : l10n.t('On its node, as root:');
 }
 
 /** An interactive zsh runs a comment as a command, so it has only characters that mean nothing there. */

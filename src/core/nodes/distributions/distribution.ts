@@ -58,6 +58,10 @@ export interface Execution {
 /** A distribution with procedures. Each member is required, so that a new one does not compile until all is decided. */
 export interface Distribution extends Layout {
   isRecognized(traces: MemberTraces): boolean;
+  /** What only its commands and its programs print. */
+  readonly words: RegExp | undefined;
+  /** Returns the command that prints the log of etcd, if one does. */
+  readonly writeLogCommand?: (node: NodeSetup) => string;
   readonly driver: Driver;
   planRestore(restore: Restore): RestoreSteps;
   /** Returns the steps that give a member a new copy of the data. Its old files are kept. */

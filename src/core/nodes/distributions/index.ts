@@ -96,6 +96,14 @@ export function recognizeSystem(traces: MemberTraces): System | undefined {
   return systems.find(id => distributions[id].isRecognized(traces));
 }
 
+/** Returns the system that a text is from, by the words of its commands and programs. */
+export function recognizeWords(text: string): System | undefined {
+  return allDistributions
+    .map(({ id }) => id)
+    .filter(isSystem)
+    .find(id => distributions[id].words?.test(text));
+}
+
 /** Returns the distinct values of a field among all distributions. */
 export function collectFromDistributions(
   field: 'dataDirectory' | 'service' | 'manifests' | 'settingsFiles',

@@ -151,6 +151,7 @@ export const k0s: Distribution = {
   client: apiServerClientIn('/var/lib/k0s/pki'),
   flagsSetting: 'k0s.yaml: spec.storage.etcd.extraArgs',
   isRecognized: ({ dataDirectory, programs }) => dataDirectory.endsWith('/k0s/etcd') || programs.includes('k0s'),
+  words: /^k0s$|\/var\/lib\/k0s\/|\bk0scontroller\b/m,
   driver,
   planRestore,
   planRejoin,

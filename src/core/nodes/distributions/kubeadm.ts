@@ -235,6 +235,7 @@ export const kubeadm: Distribution = {
   keyPrefix: '/registry/configmaps/kube-system/kubeadm-config',
   // kubeadm also issues the certificates of an etcd that runs as a unit.
   isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${pki}/etcd/`) && !hasUnit,
+  words: /\bkubeadm\b|\/etc\/kubernetes\/manifests\/etcd\.yaml/,
   driver,
   planRestore: restoreEachMember,
   // Its API server uses only the member of its own node.

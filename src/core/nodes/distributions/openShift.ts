@@ -47,7 +47,8 @@ export const openshift: Distribution = {
   dataDirectory: usualDataDirectory,
   keyPrefix: '/kubernetes.io/',
   reachNode: node => `oc debug node/${node} -- chroot /host`,
-  isRecognized: () => false,
+  isRecognized: ({ certificateFile }) => certificateFile.startsWith('/etc/kubernetes/static-pod-'),
+  words: /\bopenshift-etcd\b|\/etc\/kubernetes\/static-pod-/,
   driver,
   planRestore: restore => {
     const [first, ...others] = restore.nodes;

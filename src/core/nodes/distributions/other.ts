@@ -10,6 +10,7 @@ export const other: Distribution = {
   label: 'etcd',
   dataDirectory: blanks.dataDirectory,
   isRecognized: () => false,
+  words: undefined,
   driver: commonDriver,
   planRestore: restoreEachMember,
   planRejoin: rejoinWithEtcdctl,

@@ -131,6 +131,7 @@ function define(program: Program, layout: Required<Pick<Layout, 'label' | 'servi
     memberSuffix,
     isRecognized: ({ dataDirectory, programs }) =>
       dataDirectory.includes(`/rancher/${program}/`) || programs.includes(program),
+    words: new RegExp(`^${program}$|/rancher/${program}/|\\b${layout.service}\\.service\\b`, 'm'),
     driver: createDriver(program, layout.service),
     planRestore,
     planRejoin,
