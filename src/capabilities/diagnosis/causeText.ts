@@ -2,6 +2,7 @@ import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Finding } from '../../core/diagnosis/finding';
 import { inferSetup } from '../../core/diagnosis/inferSetup';
 import type { Member } from '../../core/diagnosis/knownMember';
+import { distributionOf } from '../../core/nodes/distributions';
 import type { NodeSetup } from '../../core/nodes/nodeSetup';
 import type { NodeStep } from '../../core/nodes/nodeStep';
 import { quotedText, shortened, textLanguage } from '../../report/messageText';
@@ -17,7 +18,7 @@ export interface CauseText extends Remedy {
 
 /** What the text of a finding is made from. */
 export interface Words
-  extends Pick<Finding<string>, 'members' | 'subject' | 'message' | 'reason' | 'periods' | 'evidence'>,
+  extends Pick<Finding<string>, 'members' | 'subject' | 'message' | 'reason' | 'periods' | 'evidence' | 'defect'>,
     Pick<Diagnosis, 'cluster' | 'causes'> {
   /** The names of its members. */
   readonly names: string;
@@ -44,6 +45,9 @@ export function wordsOf({ cluster, causes }: Diagnosis, finding: Finding<string>
     time: time ? dateTimeText(time, textLanguage) : undefined,
     node: inferSetup(cluster, members[0]),
     each,
-    inspect: commands => each((node, member) => [{ kind: 'inspect', node, commands: commands(node, member) }]),
+    inspect: commands =>
+      each((node, member) =>
+        distributionOf(node).hasShell ? [{ kind: 'inspect', node, commands: commands(node, member) }] : [],
+      ),
   };
 }

@@ -30,9 +30,11 @@ import { goodIfSeen, type Level, type Verdict } from '../../report/verdict';
 import { textOfReport } from '../../report/writers/reportText';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { directoriesOf, directorySection } from './directorySection';
+import { describeDefect, endingTexts } from './endingTexts';
 import { hostCauseTexts } from './hostCauseTexts';
 import { lanesOf } from './lanesView';
 import { memberCauseTexts } from './memberCauseTexts';
+import { chooseRequest, isOneSided, type NextRequest } from './nextRequest';
 import { nodeCauseTexts } from './nodeCauseTexts';
 import { nodeData, nodeSection } from './nodeSection';
 import { type OtherText, remarkTexts, symptomTexts, unreadText } from './otherTexts';
@@ -52,6 +54,7 @@ const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
   ...memberCauseTexts,
   ...hostCauseTexts,
   ...nodeCauseTexts,
+  ...endingTexts,
   'program-error': programText,
   'request-refused': refusedRequestText,
 };
@@ -61,13 +64,24 @@ const maxUnread = 20;
 
 /** `planRepair` and `planRebuild` begin with the nodes and the files that were diagnosed. */
 export type DiagnosisButton =
-  | PlainButton<'addFiles' | 'planRebuild'>
+  | PlainButton<'addFiles' | 'addPods' | 'planRebuild'>
   | ButtonAbout<'planRepair', RepairOffer['request']>
+  | ButtonAbout<'addNodes', readonly string[]>
   | ButtonAbout<'openLine', Evidence>;
 
 /** A new member gets the data of the leader, so it must wait while that can be the wrong data. */
 function chooseText(diagnosis: Diagnosis, cause: Finding): CauseText {
   const text = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
+  if (isOneSided(diagnosis.cluster, cause)) {
+    return {
+      title: text.title,
+      meaning: l10n.t(
+        'This log shows only one side. Its own member can be the one that was restored or forced into a new cluster.',
+      ),
+      remedy: l10n.t('Change nothing until the other members have been diagnosed.'),
+      danger: l10n.t('Do not empty a member before you know which side has the right data.'),
+    };
+  }
   const different = diagnosis.causes.find(({ id, members }) => id === 'data-inconsistent' && members.length > 0);
   const isUndecided = different && !areOutvoted(diagnosis.cluster, different.members);
   if (!isUndecided || !text.steps?.some(({ kind }) => kind === 'addMember')) {
@@ -88,6 +102,7 @@ export function describeCause(diagnosis: Diagnosis, cause: Finding) {
   const change = steps.find(({ kind }) => kind === 'stop' || kind === 'renewCertificates');
   return {
     ...text,
+    meaning: [describeDefect(wordsOf(diagnosis, cause)), text.meaning].filter(Boolean).join(' '),
     remedy: [text.remedy, change && untriedText(change.node.system)].filter(Boolean).join(' '),
     commands: [...printSteps(steps, run), ...(commands.length > 0 ? [commands.join('\n')] : [])],
     alternative:
@@ -122,6 +137,51 @@ function offerSection({ offers }: RepairOffers): ReportSection<DiagnosisButton> 
   return findings.length > 0 && { title: l10n.t('Repair, After a Plan That You Confirm'), findings };
 }
 
+function requestSection(request: NextRequest | undefined): ReportSection<DiagnosisButton> | undefined {
+  if (!request) {
+    return undefined;
+  }
+  const { id, sentence, command, hosts = [] } = request;
+  const actions: Readonly<Record<NextRequest['id'], ReportAction<DiagnosisButton>>> = {
+    nodes: { id: 'addNodes', label: l10n.t('Diagnose the Nodes…'), [about]: hosts },
+    pods: { id: 'addPods', label: l10n.t('Diagnose the Pods…') },
+    log: { id: 'addFiles', label: l10n.t('Add That Log…') },
+    dataDirectory: { id: 'addFiles', label: l10n.t('Add the Data Directory…') },
+    health: { id: 'runHealthCheck', label: l10n.t('Run Health Check') },
+  };
+  const finding = { title: sentence, items: [], paragraphs: [], commands: [command], action: actions[id] };
+  return { title: l10n.t('Next Step'), findings: [{ level: 'information', ...finding }] };
+}
+
+function quoteLines(lines: readonly Evidence[]): Pick<ReportFinding<DiagnosisButton>, 'items' | 'itemActions'> {
+  return {
+    items: lines.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
+    itemActions: lines.map(line =>
+      line.line > 0 ? { id: 'openLine', label: shortPlaceText(line), [about]: line } : undefined,
+    ),
+  };
+}
+
+/** The errors that an answer shows without `--all`. */
+const maxShownErrors = 5;
+
+/** Returns the sections for the first errors, and for the others. Beside members that answer and have no fault, all are history. */
+function listErrorSections({ cluster, causes, symptoms, errors }: Diagnosis) {
+  const count = cluster.main && causes.length + symptoms.length === 0 ? 0 : maxShownErrors;
+  const lines = errors.map(line =>
+    line.count > 1 ? { ...line, text: `${line.text} (${numberText(line.count)}×)` } : line,
+  );
+  const build = (title: string, own: readonly Evidence[]): ReportSection<DiagnosisButton> | undefined => {
+    const finding = { title: l10n.t('The newest first'), ...quoteLines(own), paragraphs: [], commands: [] };
+    return own.length > 0 ? { title, findings: [{ level: 'information', ...finding }] } : undefined;
+  };
+  const older = build(l10n.t('Older Errors'), lines.slice(count));
+  return {
+    newest: build(l10n.t('Also in the Logs'), lines.slice(0, count)),
+    older: older && { ...older, isFolded: true, isOptional: true },
+  };
+}
+
 function pointAtOffer({ offers }: RepairOffers, { title }: RepairOffer): string {
   return offers.length > 1 ? l10n.t('Run the repair "{0}" above.', title) : l10n.t('Run the repair above.');
 }
@@ -131,12 +191,6 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
   const { cluster, causes, symptoms, remarks } = diagnosis;
   const repair = offersRepair ? findRepairOffers(diagnosis) : { offers: [] };
   const verdict = decideVerdict(diagnosis, repair);
-  const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding<DiagnosisButton>, 'items' | 'itemActions'> => ({
-    items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
-    itemActions: evidence.map(line =>
-      line.line > 0 ? { id: 'openLine', label: shortPlaceText(line), [about]: line } : undefined,
-    ),
-  });
   const others = <Id extends string>(
     findings: readonly Finding<Id>[],
     texts: Readonly<Record<Id, (words: Words) => OtherText>>,
@@ -148,7 +202,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       return {
         level: level(finding.id),
         title: isVerdict ? l10n.t('What shows it') : title,
-        ...linesOf(finding),
+        ...quoteLines(finding.evidence),
         paragraphs: [{ text: [advice] }],
         commands: [],
       };
@@ -176,7 +230,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     return {
       level: 'bad',
       title: heading,
-      ...linesOf(cause),
+      ...quoteLines(cause.evidence),
       paragraphs,
       commands: isFolded ? [] : blocks,
       action: plan && !offer ? planAction(plan) : undefined,
@@ -194,6 +248,8 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     },
   ];
   const members = nodeSection(diagnosis);
+  const errors = listErrorSections(diagnosis);
+  const request = offersRepair ? chooseRequest(diagnosis) : undefined;
   const sections: readonly (ReportSection<DiagnosisButton> | false | undefined)[] = [
     offerSection(repair),
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
@@ -207,9 +263,12 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       title: l10n.t('Problems'),
       findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
     },
+    requestSection(request),
+    errors.newest,
     ...directorySection(cluster),
     members,
     ...background,
+    errors.older,
     unreadSection(diagnosis),
   ];
   const { size: length } = new Set(cluster.files.map(({ name }) => name));
@@ -220,15 +279,16 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     title: l10n.t('Diagnosis'),
     facts: [namesOfMembers(present), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],
     verdict,
+    hasFailed: hasMemberDown(diagnosis),
     sections: shown.filter(section => section !== false && section !== undefined),
     actions: [
       { id: againAction, label: l10n.t('Diagnose Again'), isRefresh: true },
       { id: exportAction, label: l10n.t('Export…') },
-      { id: 'addFiles', label: l10n.t('Add Logs or Files…'), isPrimary: verdict.level === 'warning' },
+      { id: 'addFiles', label: l10n.t('Add Logs or Files…') },
     ],
   };
   const [timeline, ...details] = background;
-  return fitToScreen(view, [timeline, ...details.toReversed(), members]);
+  return fitToScreen(view, [timeline, ...details.toReversed(), members, errors.newest]);
 }
 
 /** Lines of a terminal. */
@@ -281,11 +341,38 @@ function planAction(plan: NonNullable<Remedy['plan']>): ReportAction<DiagnosisBu
   return actions[plan];
 }
 
+/** These say that a member does not run, even if the others keep their quorum. */
+const endedMessages: readonly Finding['message'][] = [
+  'crashLoop',
+  'podFails',
+  'dockerExited',
+  'memberUnhealthy',
+  'talosUnhealthy',
+  'talosMemberDown',
+  'unitFailed',
+  'unitTimedOut',
+];
+
+/** A log that ends during a start shows no member that serves, so it must not end a script with 0 either. */
+function hasMemberDown({ symptoms }: Diagnosis): boolean {
+  return symptoms.some(
+    ({ id, message }) => id === 'start-unfinished' || id === 'host-silent' || endedMessages.includes(message),
+  );
+}
+
 const outages: readonly SymptomId[] = ['no-leader', 'host-silent', 'client-failed', 'program-waits'];
 
 /** An outage is a failure, even if its cause is unknown. */
 function symptomLevel({ quorum, main }: Cluster, id: SymptomId): 'bad' | 'warning' {
-  return ['program-ended', 'other-cluster', 'member-down', 'not-running', 'no-answer'].includes(id) ||
+  return [
+    'program-ended',
+    'other-cluster',
+    'member-down',
+    'not-running',
+    'no-answer',
+    'join-failed',
+    'endpoint-failed',
+  ].includes(id) ||
     (main && id === 'no-leader') ||
     (quorum !== 'kept' && outages.includes(id))
     ? 'bad'
@@ -472,6 +559,7 @@ function unreadSection(diagnosis: Diagnosis): ReportSection | false {
 export function diagnosisData(diagnosis: Diagnosis): object {
   const { cluster, causes, symptoms, remarks, unread } = diagnosis;
   const repair = findRepairOffers(diagnosis);
+  const request = chooseRequest(diagnosis);
   const dataOf = ({ id, members, certainty, evidence }: Finding<string>) => ({
     id,
     members: members.map(({ name }) => name),
@@ -480,12 +568,14 @@ export function diagnosisData(diagnosis: Diagnosis): object {
   });
   return {
     verdict: decideVerdict(diagnosis, repair),
+    request: request && { id: request.id, title: request.sentence, command: request.command },
     repairs: repair.offers.map(({ title, condition, command }) => ({ title, condition, command })),
     causes: causes.map(cause => {
-      const { title, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
+      const { title, meaning, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
       return {
         ...dataOf(cause),
         title,
+        meaning: meaning || undefined,
         remedy,
         repair: findOfferFor(repair, cause)?.command,
         commands,
@@ -495,6 +585,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     }),
     symptoms: symptoms.map(each => ({ ...dataOf(each), ...symptomTexts[each.id](wordsOf(diagnosis, each)) })),
     remarks: remarks.map(each => ({ ...dataOf(each), ...remarkTexts[each.id](wordsOf(diagnosis, each)) })),
+    errors: diagnosis.errors.map(({ file, line, text, count }) => ({ file, line, text, count })),
     quorum: cluster.quorum,
     members: cluster.members.map(member => ({
       name: member.name,

@@ -101,12 +101,10 @@ export const hostCauseTexts = {
         )
       : l10n.t('Correct the setting that the error names.'),
   }),
-  'unknown-error': ({ names }) => ({
-    title: l10n.t('{0} ends with an error that etcdscope does not recognize', names),
-    remedy: l10n.t(
-      'Read the error in the evidence. To check the files of the member, diagnose a copy of its data directory too.',
-    ),
-    danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
+  'listen-name-unknown': ({ names, subject = '', quoted, inspect }) => ({
+    title: l10n.t('{0} cannot start: the name {1}, at which it is to listen, cannot be resolved', names, quoted),
+    remedy: l10n.t('Add that name to /etc/hosts, or use an IP address in its listen URLs.'),
+    steps: inspect(() => [`getent hosts -- ${shellWord(subject)}`, 'cat /etc/hosts']),
   }),
   'port-in-use': ({ names, subject = '', quoted, inspect }) => ({
     title: l10n.t('{0} cannot start: a different process listens on {1}', names, quoted),

@@ -8,6 +8,7 @@ import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember'
 import { endOf } from '../../core/diagnosis/logs/run';
 import { areOutvoted } from '../../core/diagnosis/membership';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
+import { findVersion } from '../../core/diagnosis/rules/releaseRules';
 import { distributionOf } from '../../core/nodes/distributions';
 import { formatInitialCluster } from '../../core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
@@ -372,8 +373,9 @@ export const memberCauseTexts = {
       ),
     };
   },
-  'data-of-newer-release': ({ names, subject }) => ({
+  'data-of-newer-release': ({ names, subject, members: [member] }) => ({
     title: l10n.t('{0} cannot start: its data was written by a newer release of etcd', names),
+    meaning: compareVersions(member && findVersion(member), subject),
     remedy: subject ? l10n.t('Run etcd {0} on it again.', subject) : l10n.t('Run the newer release on it again.'),
     danger: l10n.t('Do not empty the data directory to make the older release start.'),
   }),
@@ -402,3 +404,7 @@ export const memberCauseTexts = {
     plan: 'freeSpace',
   }),
 } satisfies Record<string, (words: Words) => CauseText>;
+
+function compareVersions(running: string | undefined, ofData: string | undefined): string | undefined {
+  return running && ofData && l10n.t('It runs etcd {0}, and its data is of etcd {1}.', shortened(running), ofData);
+}

@@ -6,6 +6,7 @@ import type { RemarkId, SymptomId } from '../../core/diagnosis/finding';
 import type { Period } from '../../core/diagnosis/logs/run';
 import { mergedSpans } from '../../core/diagnosis/logs/runRecorder';
 import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
+import { distributionOf } from '../../core/nodes/distributions';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';
 import type { Words } from './causeText';
@@ -20,9 +21,7 @@ export interface OtherText {
 export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherText>> = {
   'member-down': ({ names }) => ({
     title: l10n.t('{0} is down, and etcdscope does not recognize why', names),
-    advice: l10n.t(
-      'Check that its machine is on, and that etcd is started there. Diagnose that node with --ssh, or add the logs of its last two starts.',
-    ),
+    advice: l10n.t('Check that its machine is on, and that etcd is started there.'),
   }),
   'not-running': ({ names }) => ({
     title: l10n.t('etcd is not running on {0}', names),
@@ -35,32 +34,38 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
       ? l10n.t('{0} has no leader: it gets no votes from {1}', names, quoted)
       : l10n.t('{0} has no leader, so it cannot serve writes', names),
     advice: l10n.t(
-      'A majority of the members must run, and reach each other on the peer port. Start those that are down, and diagnose all of them together.',
+      'A majority of the members must run, and reach each other on the peer port. Start those that are down.',
     ),
   }),
   'join-failed': ({ names }) => ({
     title: l10n.t('{0} cannot join: no member of its --initial-cluster answers', names),
-    advice: l10n.t('Check the URLs in that flag, and bring the logs of the other members.'),
+    advice: l10n.t('Check the URLs in that flag, and that those members run.'),
   }),
   'tls-failed': ({ names }) => ({
     title: l10n.t('The other side refuses the certificate of {0}, and this log does not say why', names),
-    advice: l10n.t('Bring the certificates, without their keys, and the log of the other side.'),
+    advice: l10n.t('The reason is in the certificates, or in the log of the other side.'),
   }),
   'client-failed': failedClientText,
+  'endpoint-failed': ({ cluster, quoted }) => ({
+    title: l10n.t('Some endpoints work, but not {0}', quoted),
+    advice: cluster.files.some(({ output }) => output?.endpoints.some(({ state }) => state === 'healthy'))
+      ? l10n.t('The others are healthy, so the cluster has a quorum. Restart none of them, and restore no backup.')
+      : l10n.t('The others answer, so the client is not at fault. Restart none of them, and restore no backup.'),
+  }),
   slow: ({ names }) => ({
     title: l10n.t('{0} is slow, and etcdscope does not recognize why', names),
     advice: l10n.t(
-      'The usual reasons are a slow or shared disk, and too little CPU. Add a dump of its /metrics: etcd logs a sync only from 1 s, but a disk is too slow long before that.',
+      'The usual reasons are a slow or shared disk, and too little CPU. etcd logs a sync only from 1 s, but a disk is too slow long before that.',
     ),
   }),
   'start-unfinished': ({ names }) => ({
     title: l10n.t('The log of {0} ends while it is starting', names),
-    advice: l10n.t('Bring a later part of the log, and that of the kubelet or of systemd.'),
+    advice: l10n.t('If the log has no later line, the process hangs or was killed.'),
   }),
   'no-answer': ({ names }) => ({
     title: l10n.t('{0} does not answer on its client port', names),
     advice: l10n.t(
-      'A member that has started without a quorum opens that port only when it has a leader. Diagnose all members together, and check that the process is not frozen.',
+      'A member that has started without a quorum opens that port only when it has a leader. Otherwise, check that the process is not frozen.',
     ),
   }),
   defragmenting: ({ names }) => ({
@@ -107,9 +112,7 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
   }),
   unrecognized: ({ evidence: [line] }) => ({
     title: l10n.t('etcdscope does not recognize this error: {0}', shortened(line?.text ?? '')),
-    advice: l10n.t(
-      'The end of each line usually has the reason. If etcd answers, run etcdscope health with the endpoints and credentials of that program. Otherwise, diagnose its nodes with --ssh.',
-    ),
+    advice: l10n.t('The end of each line usually has the reason.'),
   }),
   'program-waits': words => {
     const { title, remedy } = programText(words);
@@ -124,21 +127,22 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
           ? l10n.t(
               'etcd works. etcdscope does not recognize this error: begin with what it names, and leave the data of etcd as it is.',
             )
-          : l10n.t(
-              'etcdscope does not recognize this error. Begin with what it names. If that is etcd, diagnose its nodes with --ssh.',
-            ),
+          : l10n.t('etcdscope does not recognize this error. Begin with what it names.'),
     };
   },
 };
 
-function failedClientText({ reason, subject, quoted }: Words): OtherText {
+function failedClientText({ reason, subject, quoted, node }: Words): OtherText {
   const address = subject ? quoted : l10n.t('the address of etcd');
-  const onNode = l10n.t('To find the reason, run etcdscope diagnose as root on that node, or with --ssh.');
   switch (reason) {
     case 'refused':
       return {
         title: l10n.t('A client cannot connect: nothing listens at {0}', address),
-        advice: `${l10n.t('Start and enable etcd there, or correct the address: compare it with --listen-client-urls. In a container, 127.0.0.1 is the container itself.')} ${onNode}`,
+        advice: distributionOf(node).isPlainEtcd
+          ? l10n.t(
+              'Start and enable etcd there, or correct the address: compare it with --listen-client-urls. In a container, 127.0.0.1 is the container itself.',
+            )
+          : l10n.t('Its etcd has not started, or has ended.'),
       };
     case 'noAddress':
       return {
@@ -171,7 +175,9 @@ function failedClientText({ reason, subject, quoted }: Words): OtherText {
     default:
       return {
         title: l10n.t('A client gets no answer from etcd in time'),
-        advice: `${l10n.t('etcd is down, slow or without a quorum, or the client has a wrong address, scheme or certificate. etcdscope health with its endpoints and credentials shows which.')} ${onNode}`,
+        advice: l10n.t(
+          'etcd is down, slow or without a quorum, or the client has a wrong address, scheme or certificate.',
+        ),
       };
   }
 }

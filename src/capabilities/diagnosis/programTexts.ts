@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { ProgramMessageId, programMessages } from '../../core/diagnosis/logs/programMessages';
+import { describeLastResort } from '../../report/lastResort';
 import { millisecondsText } from '../../report/messageText';
 import type { CauseText, Words } from './causeText';
 
@@ -11,7 +12,7 @@ type Explained = {
 
 export function programText({ message, subject = '', quoted }: Words): CauseText {
   const upgrade = l10n.t('Save a snapshot, then upgrade etcd one minor release at a time.');
-  const onNode = l10n.t('To find the reason, run etcdscope diagnose as root on that node, or with --ssh.');
+  const inItsLog = l10n.t('The reason is in the log of the process that has ended.');
   const checkPorts = l10n.t(
     'Check that the nodes reach each other at their advertised addresses, on the ports 2379 and 2380, in both directions.',
   );
@@ -52,7 +53,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       remedy: l10n.t(
         'Put the former key back into the EncryptionConfiguration of every API server. etcdscope audit shows which key each value requires, and which values are corrupted: restore those from a backup.',
       ),
-      danger: l10n.t('Do not remove a key from the configuration. Deleting the object ends the error, but loses it.'),
+      danger: `${l10n.t('Do not remove a key from the configuration.')} ${describeLastResort()}`,
     },
     leftoverMember: {
       title: l10n.t('kubeadm finds the files or the ports of an earlier etcd on this node'),
@@ -68,6 +69,12 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       ),
     },
     oldForKubeadm: { title: l10n.t('kubeadm requires etcd {0} or later', subject), remedy: upgrade },
+    notExecutable: {
+      title: l10n.t('systemd cannot run the program of etcd'),
+      remedy: l10n.t(
+        'Check that the file in ExecStart exists, is executable, and is for the processor of this machine.',
+      ),
+    },
     temporaryPort: {
       title: l10n.t('The temporary etcd that k3s or RKE2 starts cannot listen on {0}', quoted),
       remedy: l10n.t(
@@ -245,7 +252,9 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     upgradeFailed: {
       title: l10n.t('kubeadm could not upgrade etcd: its new Pod did not appear or did not get healthy'),
-      remedy: `${l10n.t('Keep the copies in /etc/kubernetes/tmp. If etcd works and its manifest differs only in defaults, the kubelet sees no change: upgrade with --etcd-upgrade=false.')} ${onNode}`,
+      remedy: l10n.t(
+        'Keep the copies in /etc/kubernetes/tmp. If etcd works and its manifest differs only in defaults, the kubelet sees no change: upgrade with --etcd-upgrade=false.',
+      ),
     },
     memberCheckFailed: {
       title: l10n.t('kubeadm stops because a member of etcd does not answer'),
@@ -261,27 +270,38 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     joinUnfinished: {
       title: l10n.t('kubeadm could not make the new node a working member of etcd'),
-      remedy: `${l10n.t('Check that the nodes reach each other at their advertised addresses, on the ports 2379 and 2380. Before you try again, remove the member that is left over.')} ${onNode}`,
+      remedy: l10n.t(
+        'Check that the nodes reach each other at their advertised addresses, on the ports 2379 and 2380. Before you try again, remove the member that is left over.',
+      ),
     },
     crashLoop: {
       title: subject
         ? l10n.t('etcd keeps ending in the Pod {0}, and the kubelet restarts it', quoted)
         : l10n.t('The container of etcd keeps ending, and the kubelet restarts it'),
-      remedy: l10n.t(
-        'The reason is in the log of the container that has ended: diagnose the output of kubectl logs --previous, or run etcdscope diagnose as root on its node.',
-      ),
+      remedy: inItsLog,
     },
+    podFails: { title: l10n.t('etcd does not work in the Pod {0}', quoted), remedy: inItsLog },
+    containerExited: {
+      title: l10n.t('A container of etcd has ended'),
+      remedy: `${inItsLog} ${l10n.t('The runtime lists it even if a newer one runs.')}`,
+    },
+    dockerExited: { title: l10n.t('The container {0} has ended with an error', quoted), remedy: inItsLog },
+    outOfMemory: {
+      title: l10n.t('etcd has asked for memory that its machine or its container did not have'),
+      remedy: l10n.t('The kernel then kills a process, and names it some lines later. Check the memory limit of etcd.'),
+    },
+    unitFailed: { title: l10n.t('The systemd unit of etcd does not run'), remedy: inItsLog },
     probeFailed: {
       title: l10n.t('etcd fails the probes of the kubelet'),
-      remedy: `${l10n.t('It is down, slow, or without a quorum.')} ${onNode}`,
+      remedy: l10n.t('It is down, slow, or without a quorum.'),
     },
     noStorage: {
       title: l10n.t('The API server ends because it cannot connect to etcd'),
-      remedy: `${l10n.t('etcd is down, or --etcd-servers or a certificate is wrong or expired.')} ${onNode}`,
+      remedy: l10n.t('etcd is down, or --etcd-servers or a certificate is wrong or expired.'),
     },
     notReady: {
       title: l10n.t('The API server is not ready, because etcd does not answer it in time'),
-      remedy: `${l10n.t('It is down, slow, or without a quorum.')} ${onNode}`,
+      remedy: l10n.t('It is down, slow, or without a quorum.'),
     },
     learnerStalled: { title: l10n.t('A server has joined as a learner, and does not catch up'), remedy: checkPorts },
     joinWaits: {
@@ -290,7 +310,9 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     reconcileFailed: {
       title: l10n.t('The server cannot read its bootstrap data from a copy of its database'),
-      remedy: `${l10n.t('Check the end of the error, and that the disk has room for that copy. After a timeout, an etcd that still runs from before can hang or lack its quorum.')} ${onNode}`,
+      remedy: l10n.t(
+        'Check the end of the error, and that the disk has room for that copy. After a timeout, an etcd that still runs from before can hang or lack its quorum.',
+      ),
     },
     defragmentFailed: {
       title: l10n.t('The server cannot defragment its database, which it does at each start'),
@@ -304,7 +326,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     serverWaits: {
       title: l10n.t('k3s or RKE2 waits for its etcd, which is down or has no quorum'),
-      remedy: `${l10n.t('A majority of the servers must run, and reach each other on port 2380.')} ${onNode}`,
+      remedy: l10n.t('A majority of the servers must run, and reach each other on port 2380.'),
     },
     snapshotFailed: {
       title: l10n.t('The server could not save or upload a snapshot'),
@@ -330,15 +352,13 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     talosUnhealthy: {
       title: l10n.t('Talos reports that etcd is down, still a learner, or without a quorum'),
-      remedy: l10n.t(
-        'Diagnose the output of talosctl logs etcd from all control plane nodes, or the file of talosctl support.',
-      ),
+      remedy: l10n.t('The reason is in the logs of the members.'),
     },
     memberUnhealthy: {
       title: subject
         ? l10n.t('The operator of OpenShift reports that the member {0} is unhealthy', quoted)
         : l10n.t('The operator of OpenShift reports that etcd cannot tolerate a failure'),
-      remedy: `${l10n.t('Restart no other control plane node. Check that the machine is on, and diagnose the log of its container etcd.')} ${replaceInOpenShift}`,
+      remedy: `${l10n.t('Restart no other control plane node. Check that the machine is on.')} ${replaceInOpenShift}`,
     },
     notAdded: {
       title: l10n.t('A new member waits until the operator of OpenShift adds it'),
@@ -354,9 +374,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     operatorCutOff: {
       title: l10n.t('The operator of OpenShift cannot connect to etcd'),
-      remedy: l10n.t(
-        'Check that the addresses in the error are current, and diagnose the logs of the Pods in openshift-etcd.',
-      ),
+      remedy: l10n.t('Check that the addresses in the error are current.'),
     },
     podJoinWaits: {
       title: l10n.t('The Pod has no data, and waits for a healthy cluster to join'),
@@ -366,9 +384,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     podsNotResponding: {
       title: l10n.t('The script of the Pod gets no answer from enough members'),
-      remedy: l10n.t(
-        'Start all Pods together, keep their volumes, and check DNS and the password of root. Then diagnose the logs of all Pods with --kube-context.',
-      ),
+      remedy: l10n.t('Start all Pods together, keep their volumes, and check DNS and the password of root.'),
     },
     hookFailed: {
       title: l10n.t('The hook of the Helm upgrade cannot list the members'),
@@ -395,7 +411,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     unitTimedOut: {
       title: l10n.t('systemd has given up waiting for etcd to get ready'),
       remedy: l10n.t(
-        'A member gets ready only with a quorum. Start the other members at the same time, and check the peer port. Then diagnose the output of journalctl -u etcd.',
+        'A member gets ready only with a quorum. Start the other members at the same time, and check the peer port.',
       ),
     },
     scriptOnly: {
@@ -406,11 +422,11 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     slowApiServer: {
       title: l10n.t('The API server takes seconds to answer, and controllers end if that costs them their lease'),
-      remedy: `${l10n.t('The usual reason is an etcd with a slow disk, such as an SD card, or with too little CPU.')} ${onNode}`,
+      remedy: l10n.t('The usual reason is an etcd with a slow disk, such as an SD card, or with too little CPU.'),
     },
     apiServerDown: {
       title: l10n.t('The API server is down, and these lines do not say whether etcd is the reason'),
-      remedy: onNode,
+      remedy: l10n.t('It ends whenever it cannot reach etcd, but also for faults of its own.'),
     },
   };
   return texts[message as Explained];

@@ -102,7 +102,9 @@ function hasRestarted({ launcher }: NodeProfile, { program }: Run, { kind }: Sig
 function isEndedBy(sign: Evidence, signal: Signal): boolean {
   const { file, time } = signal.last;
   if (time === 0 || sign.time === 0) {
-    return signal.kind === 'reported' && isAboutOutage(signal) && sign.file === file && isAfter(sign, signal.last);
+    // A list of Pods has no time, and the log below it can be of any of them.
+    const isLogged = signal.kind === 'reported' && signal.detail !== 'podFails';
+    return isLogged && isAboutOutage(signal) && sign.file === file && isAfter(sign, signal.last);
   }
   const elapsed = elapsedBetween(time, sign.time);
   return elapsed > maxZoneOffset || (isAboutOutage(signal) && elapsed > -2 * second && elapsed < minZoneOffset);

@@ -44,9 +44,11 @@ import { otherErrors, remarks, symptoms } from './rules/otherFindings';
 import { checkAgainstAnswers, isCoveredBy } from './rules/overruling';
 import { findPastTrouble } from './rules/pastRules';
 import { programCause } from './rules/programRules';
+import { olderThanData } from './rules/releaseRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
 import { differentAuthority, differentData, resetNode, unlistedNode } from './rules/stateRules';
 import { apiServerMismatch, podMismatch, processState } from './rules/staticPodRules';
+import { listUnquotedErrors } from './unquotedErrors';
 
 export interface Diagnosis {
   readonly cluster: Cluster;
@@ -58,6 +60,8 @@ export interface Diagnosis {
   readonly remarks: readonly Finding<RemarkId>[];
   /** The number of lines about lost connections, elections and waiting reads since the first evidence of a cause. */
   readonly consequences: number;
+  /** The last lines and the distinct errors that no finding quotes, the most recent first. `count` is 0 for a line that is no error. */
+  readonly errors: readonly (Evidence & { readonly count: number })[];
   readonly unread: readonly UnreadFile[];
 }
 
@@ -86,6 +90,7 @@ const recordedRules: readonly Rule[] = [
   restoredWrongIdentity,
   restoredAlone,
   forcedNewCluster,
+  olderThanData,
   ownFault,
   damagedDirectory,
   faultInFiles,
@@ -111,6 +116,7 @@ const recordedRules: readonly Rule[] = [
 ];
 
 const maxEvidence = 4;
+const maxErrors = 50;
 /** Characters. */
 const maxText = 300;
 
@@ -149,11 +155,17 @@ export async function diagnose(
         last.time >= since - 60_000 && (kind !== 'rejected' || (reason ?? 'closed') !== 'closed'),
     );
   const isDisturbed = causes.some(({ members }) => members.length > 0) || cluster.failures.length > 0;
+  const shown = {
+    causes: merged(causes.toSorted((a, b) => rankCause(a) - rankCause(b))),
+    symptoms: merged(unexplained),
+  };
+  const quoted = [...shown.causes, ...shown.symptoms].flatMap(({ evidence }) => evidence);
+  const errors = listUnquotedErrors(cluster, quoted).slice(0, maxErrors);
   return {
     cluster,
     states: decideStates(cluster, causes),
-    causes: merged(causes.toSorted((a, b) => rankCause(a) - rankCause(b))),
-    symptoms: merged(unexplained),
+    ...shown,
+    errors: errors.map(({ line, count }) => ({ ...withoutCredentials(line), count })),
     remarks: merged([
       ...findPastTrouble(cluster, current),
       ...(current.length === 0 ? [...overruled, ...otherErrors(cluster)] : []),

@@ -1,3 +1,4 @@
+import type { Advisory } from '../health/checks/advisories';
 import type { Cluster } from './clusterPicture';
 import type { Evidence } from './evidence';
 import type { Member } from './knownMember';
@@ -46,6 +47,7 @@ export type CauseId =
   | 'probe-port-differs'
   | 'api-server-setting'
   | 'process-suspended'
+  | 'known-defect'
   | 'program-error';
 
 /** Something is wrong, but it is no known cause. */
@@ -56,6 +58,7 @@ export type SymptomId =
   | 'join-failed'
   | 'tls-failed'
   | 'client-failed'
+  | 'endpoint-failed'
   | 'slow'
   | 'start-unfinished'
   | 'no-answer'
@@ -107,6 +110,8 @@ export interface Finding<Id extends string = CauseId> {
   readonly message?: ProgramMessageId;
   /** Why a client has failed. */
   readonly reason?: Reason;
+  /** A defect of etcd that is known to end a member in this way. */
+  readonly defect?: Advisory | undefined;
 }
 
 /** A pure function of the cluster. `earlier` has the causes of the rules before it, whose consequences it must not report. */
@@ -115,7 +120,7 @@ export type Rule<Id extends string = CauseId> = (
   earlier: readonly Finding[],
 ) => readonly Finding<Id>[];
 
-type Details = Pick<Finding, 'subject' | 'time' | 'periods' | 'message' | 'reason'>;
+type Details = Pick<Finding, 'subject' | 'time' | 'periods' | 'message' | 'reason' | 'defect'>;
 type Lines = readonly (Evidence | undefined)[];
 
 export function certain<Id extends string>(
@@ -175,7 +180,7 @@ export const lossesOfData: readonly CauseId[] = [
 
 /** The causes with which etcd would not start or not be reached, whatever its data. */
 const obstacles =
-  /^(?:manifest-(?:duplicate|invalid)|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
+  /^(?:manifest-(?:duplicate|invalid)|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
 
 /** @param exception Causes that do not count. */
 export function hasObstacle(causes: readonly Finding[], member: Member, exception?: RegExp): boolean {

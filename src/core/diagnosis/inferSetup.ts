@@ -1,5 +1,6 @@
 /** How a member is probably run, for steps that are printed. Logs contribute to it, so it must never be carried out. */
 
+import { isIP } from 'node:net';
 import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
 import { blanks, type ClientFiles, type NodeSetup } from '../nodes/nodeSetup';
 import { hostOf } from '../nodes/urlParts';
@@ -22,7 +23,7 @@ export function inferFlag(cluster: Cluster, member: Member | undefined, name: st
 
 /** @param member Undefined for any member. */
 export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSetup {
-  const system = findAmong(cluster, member, inferSystem) ?? 'other';
+  const system = chooseSystem(cluster, member);
   const { isPlainEtcd, startedBy } = distributionOf({ system });
   const { node } = member ?? {};
   const directory = node?.flags.has('data-dir') ? node.dataDirectory : inferFlag(cluster, member, 'data-dir');
@@ -30,7 +31,7 @@ export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSe
     ? inferEndpoint(cluster, member)
     : inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0];
   return assumeSetup(system, {
-    host: member?.name,
+    host: member && inferHost(cluster, member),
     name: member?.isNamed ? member.name : undefined,
     peerUrl: member && peerUrlOf(member),
     dataDirectory: directory?.startsWith('/') ? directory.replace(/(?<=.)\/+$/, '') : undefined,
@@ -45,9 +46,26 @@ export function inferEndpoint(cluster: Cluster, member: Member): string | undefi
   const host = hostOf(peerUrlOf(member));
   const pattern =
     inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0] ??
-    assumeSetup(findAmong(cluster, member, inferSystem) ?? 'other').endpoint;
+    assumeSetup(chooseSystem(cluster, member)).endpoint;
   const similar = host && pattern.replace(/\/\/.*(?=:\d+$)/, () => `//${host.includes(':') ? `[${host}]` : host}`);
   return flagOf(member, 'advertise-client-urls')?.split(',')[0] || member.listed?.clientUrl || similar || undefined;
+}
+
+/** A log alone is named after its file, its container or etcd's default. Several logs must be told apart by whatever names they have. */
+function inferHost({ members }: Cluster, member: Member): string {
+  const { name, node, isNamed, runs } = member;
+  const isLogged = runs.some(({ origin, program }) => origin === name && (program !== 'container' || isIP(name)));
+  const isOneOfSeveral = members.some(other => other !== member && other.runs.length + other.files.length > 0);
+  const isHost =
+    node || isLogged || (isNamed && !/^(?:default|etcd)$/.test(name)) || name === hostOf(peerUrlOf(member));
+  return isHost || isOneOfSeveral ? name : '';
+}
+
+function chooseSystem(cluster: Cluster, member: Member | undefined): NodeSetup['system'] {
+  // A bundle has the files of any program. Those with a log of etcd say more.
+  const withLogs = cluster.files.filter(({ runs }) => runs.length > 0);
+  const shown = (withLogs.length > 0 ? withLogs : cluster.files).find(({ signs }) => signs?.system)?.signs?.system;
+  return findAmong(cluster, member, inferSystem) ?? shown ?? 'other';
 }
 
 function inferSystem(member: Member): NodeSetup['system'] | undefined {

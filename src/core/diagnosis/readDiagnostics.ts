@@ -11,8 +11,10 @@ import { type FoundCertificate, readCertificates } from './files/certificateFile
 import { type DataDirectory, readDataDirectory } from './files/dataDirectory';
 import { maxManifest, readManifest, type StaticPod } from './files/manifestFile';
 import { type PastedOutput, readPastedOutput } from './files/pastedOutput';
+import { type PasteSigns, readSigns } from './files/pasteSigns';
 import { readSettings, type SettingsFile } from './files/settingsFile';
 import type { Inquiry } from './liveAnswer';
+import type { LoggedError } from './logs/loggedErrors';
 import { LogReader } from './logs/logReader';
 import type { Run } from './logs/run';
 import type { PortAnswer } from './probePort';
@@ -48,6 +50,10 @@ export interface ReadFile {
   readonly name: string;
   readonly runs: readonly Run[];
   readonly programs?: readonly Run[] | undefined;
+  readonly errors?: readonly LoggedError[];
+  readonly signs?: PasteSigns;
+  /** True if it has nothing but errors of an unknown program. */
+  readonly isStray?: boolean;
   /** Present for the settings of etcd in a folder of static Pods. */
   readonly manifest?: StaticPod | undefined;
   readonly settings?: SettingsFile | undefined;
@@ -98,7 +104,7 @@ export async function readDiagnostics(
           (sum, run) => sum + run.signals.size + run.ranges.size + run.callers.size,
           0,
         );
-        facts += 20 + read.certificates.length + (read.settings?.settings.length ?? 0);
+        facts += 20 + (read.errors?.length ?? 0) + read.certificates.length + (read.settings?.settings.length ?? 0);
       }
     } catch (error) {
       throwUnless(
@@ -115,10 +121,15 @@ export async function readDiagnostics(
   return withoutApplications({ files, unread });
 }
 
-/** Beside the etcd of a control plane, the Pods of other namespaces speak of a different one, and anybody can run them. */
+/**
+ * Beside the etcd of a control plane, the Pods of other namespaces speak of a different one, and anybody can run them. The errors of an
+ * unknown program count only if there is nothing else.
+ */
 function withoutApplications({ files, unread }: ReadDiagnostics): ReadDiagnostics {
   const hasControlPlane = files.some(({ name, runs }) => runs.length > 0 && findPod(name)?.isOfControlPlane);
-  const isOmitted = ({ name }: ReadFile) => hasControlPlane && findPod(name)?.isOfControlPlane === false;
+  const isAnyKnown = files.some(({ isStray }) => !isStray);
+  const isOmitted = ({ name, isStray }: ReadFile) =>
+    (isStray && isAnyKnown) || (hasControlPlane && findPod(name)?.isOfControlPlane === false);
   return {
     files: files.filter(file => !isOmitted(file)),
     unread: [...unread, ...files.filter(isOmitted).map(({ name }) => ({ name, reason: 'unknown' }) as const)],
@@ -172,7 +183,8 @@ async function readText(
     throwUnless(error, 'file.unreadable', 'snapshot.notUnpacked');
     omit('unreadable', error);
   }
-  const { runs, programs, otherLines, isCut } = reader.finish();
+  const log = reader.finish();
+  const { runs, programs, errors, otherLines, isCut } = log;
   if (isOfSidecar(name)) {
     return omit('unknown');
   }
@@ -189,9 +201,11 @@ async function readText(
   if (isCut) {
     omit('tooMany');
   }
-  if (runs.length + certificates.length > 0 || Object.values(parts).some(Boolean)) {
+  const isKnown = runs.length + certificates.length > 0 || Object.values(parts).some(Boolean);
+  if (isKnown || errors.length > 0) {
+    const isStray = !isKnown && errors.every(({ kind }) => kind === 'stray');
     return [
-      { name, runs, certificates, ...parts },
+      { name, runs, certificates, errors, isStray, signs: readSigns(start, log), ...parts },
       ...ofOthers.map(each => ({ name, runs: [], certificates: [], settings: each })),
     ];
   }

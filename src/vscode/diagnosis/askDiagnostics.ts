@@ -103,8 +103,8 @@ async function askFiles(isFolder: boolean): Promise<ChosenDiagnostics | undefine
   return uris.length > 0 ? diagnosticsOfFiles(uris) : undefined;
 }
 
-async function askNodes(): Promise<ChosenDiagnostics | undefined> {
-  const hosts = await askForHosts(l10n.t('Diagnose'));
+export async function askNodes(known: readonly string[] = []): Promise<ChosenDiagnostics | undefined> {
+  const hosts = await askForHosts(l10n.t('Diagnose'), known);
   return hosts && { name: hosts.join(', '), hosts };
 }
 
@@ -127,7 +127,7 @@ export async function askForHosts(
   return hosts.length > 0 ? hosts : undefined;
 }
 
-async function askContext({ log }: Services): Promise<ChosenDiagnostics | undefined> {
+export async function askContext({ log }: Services): Promise<ChosenDiagnostics | undefined> {
   const title = l10n.t('Diagnose');
   const contexts = await withCancellableProgress(title, (_report, signal) => listContexts(programTools(log), signal));
   const context = (

@@ -15,7 +15,7 @@ import { checkOnThisMachine } from '../shared/dialogs/fileDialog';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { withWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
-import { askDiagnostics, type ChosenDiagnostics, diagnosticsOfFiles } from './askDiagnostics';
+import { askContext, askDiagnostics, askNodes, type ChosenDiagnostics, diagnosticsOfFiles } from './askDiagnostics';
 
 interface Diagnosed {
   readonly answer: AnswerOf<typeof diagnoseCapability>;
@@ -67,13 +67,17 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed, Diagnos
       return diagnostics && diagnose(diagnostics);
     },
     act: async (button, { content }, change) => {
+      const add = (more: ChosenDiagnostics | undefined) =>
+        more && diagnose(joined(content.diagnostics, more)).then(result => change(result.content));
       switch (button.id) {
         case 'openLine':
           return openLine(content, button[about]);
-        case 'addFiles': {
-          const more = await askDiagnostics(services);
-          return more && diagnose(joined(content.diagnostics, more)).then(result => change(result.content));
-        }
+        case 'addFiles':
+          return add(await askDiagnostics(services));
+        case 'addNodes':
+          return add(await askNodes(button[about]));
+        case 'addPods':
+          return add(await askContext(services));
         case 'planRepair':
           return vscode.commands.executeCommand(commands.repair, {
             ...button[about],

@@ -81,10 +81,10 @@ describe('the diagnosis of a few pasted lines', () => {
     );
   });
 
-  it('does not blame the file for a panic about a closed database, and reads the kernel in any form', async () => {
+  it('does not blame the file for any panic of its library, and reads the kernel in any form', async () => {
     const panic = (text: string) =>
       reportOf(json('info', 'opened backend db'), `panic: ${text}`, 'go.etcd.io/bbolt._assert(...)');
-    assert.match(await panic('index out of range'), /Probably: The database file/);
+    assert.match(await panic('index out of range'), /does not recognize.*code for the database/s);
     assert.match(await panic('assertion failed: tx closed'), /does not recognize/);
     assert.match(
       await reportOf('[ 912.5] Out of memory: Killed process 70 (etcd) total-vm:1kB'),

@@ -33,7 +33,7 @@ describe('the diagnosis of recorded cases', () => {
   it('says what to bring if the diagnostic data does not suffice, and marks a guess', async () => {
     assert.match(
       await reportOf('case-10'),
-      /▲ etcd1 is slow, and etcdscope does not recognize why\n.*dump of its \/metrics/s,
+      /▲ etcd1 is slow, and etcdscope does not recognize why\n.*Next Step.*diagnose --ssh/s,
     );
     assert.match(await reportOf('case-44'), /✕ 127\.0\.15\.23 is down, .*\n +Running, with a leader: etcd-1/);
     assert.match(await reportOf('case-08'), /✕ Probably: The whole process of cp-2 pauses/);

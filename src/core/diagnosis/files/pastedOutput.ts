@@ -24,8 +24,12 @@ export interface PastedOutput {
   readonly disks: readonly { readonly mountPoint: string; readonly isFull: boolean; readonly evidence: Evidence }[];
   /** The sizes in `endpoint status`. */
   readonly databases: readonly { readonly id: string; readonly bytes: number }[];
-  /** The endpoints that `endpoint health` names. */
-  readonly endpoints: readonly string[];
+  /** What `endpoint health` and `endpoint status` say. Only a member with a quorum is `healthy`. */
+  readonly endpoints: readonly {
+    readonly address: string;
+    readonly state: 'healthy' | 'answering' | 'failed';
+    readonly evidence: Evidence;
+  }[];
 }
 
 const maxRows = 200;
@@ -35,6 +39,11 @@ const memberRow =
   /^\|? *([\da-f]{8,16}) *[,|] *(?:un)?started *[,|] *(\S*?) *[,|] +(https?:[^\s|]+?),? [ |]*(https?:[^\s,|]+)?/;
 const statusRow =
   /^\|? *\S+:\d+ *[,|] *([\da-f]{8,16}) *[,|] *3\.[\d.]+ *[,|](?: *3\.[\d.]+ *[,|])? *([\d.]+) ([kMG]?)B/;
+const endpointRows = [
+  ['healthy', /^(\S+) is healthy: |^\| *(\S+:\d+) *\| *true /],
+  ['answering', /^\|? *(\S+:\d+) *[,|] *[\da-f]{8,16} *[,|] *3\./],
+  ['failed', /^(\S+) is unhealthy: |^\| *(\S+:\d+) *\| *false |^Failed to get the status of endpoint (\S+:\d+) /],
+] as const;
 const fileRow = /^[d-][rwxsStT-]{9}\S? +\d+ +(\S+) +\S+ +([\d.]+)([KMG]?) .* (member|snap|wal|db|\S+\.(?:wal|snap))$/;
 const diskRow = /\s\d[\d.,]*\w? +\d[\d.,]*\w? +(\d{1,3})% +(\/\S*)$/;
 
@@ -73,7 +82,9 @@ export function readPastedOutput(file: string, lines: ReadonlyMap<number, string
       evidence,
     })),
     databases: rows(statusRow, ([id = '', size, unit]) => ({ id, bytes: scaled(size, unit, 1000) })),
-    endpoints: rows(/^(\S+:\d+) is (?:un)?healthy/, ([endpoint = '']) => endpoint),
+    endpoints: endpointRows
+      .flatMap(([state, pattern]) => rows(pattern, (cells, evidence) => ({ address: cells.join(''), state, evidence })))
+      .sort((a, b) => a.evidence.line - b.evidence.line),
   };
   return Object.values(output).some(list => list.length > 0) ? output : undefined;
 }

@@ -26,6 +26,7 @@ const patterns = {
   added: [`(?:recovered/|ignore already )?added member(?: ${peer} \\[(?<urls>[^\\]]*)\\])?`],
   updated: [`updated member(?: ${peer} \\[(?<urls>[^\\]]*)\\])?`],
   removed: [`removed member(?: ${peer} from)?`],
+  storedVersion: ['set cluster version from store', 'set the cluster version to (?<version>\\S+) from store'],
   upgraded: ['updated cluster version', 'updated the cluster version from (?<from>\\S+) to (?<to>\\S+)'],
   ready: ['ready to serve client requests', 'published local member', 'published \\{Name:(?<name>\\S+)'],
   stopSignal: ['received signal; shutting down', 'received \\w+ signal, shutting down'],

@@ -50,7 +50,7 @@ const capnslog = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d\.\d{1,9}) ([A-Z]) \| (?:[\w
 /** What remains of such a line if somebody pastes it without its time. */
 const packageName = /^(?:embed|rafthttp|etcdmain|raft|wal): /;
 const raft = /^raft(\d{4}\/\d\d\/\d\d) (\d\d:\d\d:\d\d) (?:([A-Z]{4,5}): )?/;
-const zapConsole = new RegExp(String.raw`^(${isoTime})\t([a-z]{4,6})\t(?:[\w.-]{1,40}\t)?\S{1,200}:\d+\t([^\t]*)\t?`);
+const zapConsole = new RegExp(String.raw`^(${isoTime})\t([a-z]{4,6})\t((?:[\w.-]{1,40}\t)?\S{1,200}):\d+\t([^\t]*)\t?`);
 const klog = /^([IWEF])(\d\d)(\d\d) (\d\d:\d\d:\d\d)\.\d{1,9} {1,10}\d{1,10} \S{1,200}\] /;
 const logrus = /^(?:time="?([^"]{1,40}?)"? )?level=([a-z]{4,7}) msg="/;
 const logrusInTerminal = /^(INFO|WARN|ERRO|FATA|PANI)\[[^\]]{4,40}\] /;
@@ -185,11 +185,11 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
   }
   const columns = zapConsole.exec(text);
   if (columns) {
-    const fields = `,${text
+    const fields = `,"caller":"${columns[3]?.replace('\t', ' ').replaceAll('"', '')}",${text
       .slice(columns[0].length + 1)
       .replace(/(?<!\\)"([:,]) /g, '"$1')
       .replaceAll(', "', ',"')}`;
-    return line('json', columns[1] ?? '', columns[2], columns[3] ?? '', fields);
+    return line('json', columns[1] ?? '', columns[2], columns[4] ?? '', fields);
   }
   const ofKubernetes = klog.exec(text);
   if (ofKubernetes) {
@@ -203,6 +203,9 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
     const error = text.indexOf(' error="', ofServer[0].length + message.length);
     const reason = error < 0 ? '' : `: ${stringAt(text, error + ' error="'.length)}`;
     // k0s wraps the lines of its etcd.
+    if (text.includes('" component=etcd ') && /^\d{4}-/.test(message)) {
+      return textLine(message.replaceAll('\\t', '\t'), wrapper);
+    }
     return message.startsWith(jsonStart)
       ? jsonLine(message, wrapper)
       : line('logrus', ofServer[1] ?? '', ofServer[2], message + reason);
@@ -210,6 +213,10 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
   const inTerminal = logrusInTerminal.exec(text);
   if (inTerminal) {
     return line('logrus', '', inTerminal[1], text.slice(inTerminal[0].length));
+  }
+  // People also paste only the end of a line of JSON.
+  if (text.startsWith('"msg":"')) {
+    return jsonLine(`${jsonStart}warn",${text}`, wrapper);
   }
   const inner = wrapper.prefix === '' ? text.slice(0, maxPrefix).search(innerStart) : -1;
   if (inner <= 0) {
@@ -296,4 +303,11 @@ export function decoded(latin1: string, maxLength = 300): string {
 /** Removes the users and passwords from the URLs in a text, so that no command of a remedy has them. */
 export function withoutUsers(text: string): string {
   return text.includes('@') ? text.replaceAll(/:\/\/[^\s/"]{1,300}@/g, '://') : text;
+}
+
+/** Removes the requests from a message. Those of the text format have keys, and a panic can print a value. */
+export function withoutRequests(text: string): string {
+  return text
+    .replace(/request ".*" with/, 'request ... with')
+    .replace(/\b(value|password):\\*".*|(Value):(?<=\bKey:\S{1,300} Value:).*/, '$1$2:...');
 }

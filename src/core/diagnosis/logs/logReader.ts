@@ -2,13 +2,15 @@
 
 import { findPod } from '../bundleLayouts';
 import { hour, maxTime } from '../evidence';
+import { findArea, readOwnFrame } from './codeAreas';
 import { Continuations, isQuoted, libraryLine, shapeOf } from './embeddedLines';
 import { type Meaning, meaningOf } from './knownMessages';
+import { type LoggedError, LoggedErrors } from './loggedErrors';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
 import { ProgramLogs } from './programLogs';
 import { findProgramMessage, programMessages } from './programMessages';
 import { type Fault, faultIn, reasonOf } from './reasons';
-import { newRun, type Run } from './run';
+import { maxExcerptLines, newRun, type Run } from './run';
 import { type NumberedLine, RunRecorder } from './runRecorder';
 import { joinWrappedLines } from './wrappedLines';
 
@@ -20,6 +22,7 @@ export interface ReadLog {
   readonly programs: readonly Run[];
   /** The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has pasted. */
   readonly otherLines: ReadonlyMap<number, string>;
+  readonly errors: readonly LoggedError[];
   /** True if it has more hosts or more starts than are kept. */
   readonly isCut: boolean;
 }
@@ -30,6 +33,7 @@ const [maxOrigins, maxRuns, maxDetailedRuns] = [16, 100, 10];
 const [maxLine, maxOtherText] = [64 * 1024, 2 * 1024 * 1024];
 const maxOtherLines = 30_000;
 const maxCachedLength = 200;
+const maxStackLines = 20;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences of a terminal begin with one.
 const color = /\x1b\[[\d;]{0,20}m/g;
 
@@ -39,17 +43,19 @@ const pastStart = 5;
 
 /** The programs whose lines in a journal can be those of etcd. */
 const runsEtcd = /etcd|^(?:|container|k3s|rke2|k0s|docker.*|podman|bash|sh|[\da-f]{12})$/;
-const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}: /;
+const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}(?::|(?<=\.service)) /;
+/** Docker Compose names the container, as in the prefix of its lines. */
+const containerEnd = /^([\w.-]{1,80}) exited with code (\d{1,3})\b/;
 /** Beside its JSON, etcd itself writes only these. */
 const ownPlainLine =
-  /^(?:panic: |fatal error: |flag provided but|invalid value "|Error: |go\.etcd\.io\/|github\.com\/)/;
+  /^(?:panic: |fatal error: |SIG[A-Z]{3,4}: |flag provided but|invalid value "|Error: |go\.etcd\.io\/|github\.com\/)/;
 
 const etcdCaller =
-  /"caller":"(?:etcd\w*|embed|mvcc|rafthttp|v3rpc|v3compactor|wal|snap|backend|membership|schema|lease|txn|fileutil|netutil)\//;
+  /"caller":"(?:etcd\w*|embed|mvcc|rafthttp|v3rpc|v3compactor|wal|snap|backend|membership|schema|lease|txn|fileutil|netutil|bbolt@v[\d.]+|v[23]\w+|cindex)\/|"logger":"(?:raft|bbolt)"/;
 const killedInDmesg = /^(?:kern:.{0,12})?(?:\[[^\]]{1,40}\]:? )?(?:Memory cgroup o|O)ut of memory: Killed process/;
 /** etcd ends after these messages, whatever their level. */
 const lastWords =
-  /^(?:panic: |fatal error: |failed to start etcd|creating \w+ listener failed|failed to verify flags|error verifying flags)/;
+  /^(?:panic: |fatal error: |SIG[A-Z]{3,4}: |failed to start etcd|creating \w+ listener failed|failed to verify flags|error verifying flags)/;
 
 interface Stream {
   readonly runs: Run[];
@@ -59,13 +65,14 @@ interface Stream {
   dated?: LogLine;
   /** What comes before its JSON lines, see {@link shapeOf}; absent until it has one. */
   jsonPrefix?: string;
-  /** The panic whose stack follows, and the number of its lines that are still checked. */
-  panic?: { readonly at: NumberedLine; remaining: number };
+  /** The number of lines of a stack in which the area of a panic is still searched for. */
+  stackLines?: number;
 }
 
 export class LogReader {
   private readonly streams = new Map<string, Stream>();
   private readonly programs: ProgramLogs;
+  private readonly errors: LoggedErrors;
   private readonly otherLines = new Map<number, string>();
   /** The last message of each length. A map of the messages would have to hash each. */
   private readonly meanings: ({ readonly message: string; readonly meaning: Meaning | undefined } | undefined)[] = [];
@@ -83,7 +90,8 @@ export class LogReader {
   private readonly canBeOfEtcd: boolean;
 
   constructor(private readonly file: string) {
-    this.programs = new ProgramLogs(file);
+    this.errors = new LoggedErrors(file);
+    this.programs = new ProgramLogs(file, this.errors);
     this.canBeOfEtcd = findPod(file)?.name.includes('etcd') !== false;
   }
 
@@ -104,6 +112,7 @@ export class LogReader {
       recorder.flush();
     }
     this.programs.flush();
+    this.errors.flush();
   }
 
   finish(): ReadLog {
@@ -113,7 +122,8 @@ export class LogReader {
     const runs = [...this.streams.values()].flatMap(stream => stream.runs);
     // k3s starts a temporary member on a copy of its data, to read the certificates in it.
     const real = runs.filter(run => isOfProcess(run) && !run.flags.get('data-dir')?.endsWith('etcd-tmp'));
-    return { runs: real, programs: this.programs.finish(), otherLines: this.otherLines, isCut: this.isCut };
+    const { otherLines, isCut } = this;
+    return { runs: real, programs: this.programs.finish(), errors: this.errors.finish(), otherLines, isCut };
   }
 
   private addText(given: string): void {
@@ -149,8 +159,10 @@ export class LogReader {
       // It can be the output of any Pod, but also a part of a pasted manifest.
     } else if (program === 'systemd' || program === 'kernel' || (format === 'raw' && killedInDmesg.test(message))) {
       this.readSupervisor(at);
-    } else if (!this.canBeOfEtcd || !this.readServer(at, stream)) {
-      this.programs.read(at, this.streams.size > 0);
+    } else if (format === 'raw' && containerEnd.test(message)) {
+      this.readContainerEnd(at);
+    } else {
+      this.readProcess(at, stream);
     }
     if (format === 'raw' && program === '' && this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
       this.otherLength += text.length;
@@ -166,6 +178,23 @@ export class LogReader {
     const all = (this.spread || '{') + text.trim().replace(/^("[^"]{1,80}"): /, '$1:');
     this.spread = text[0] === ' ' && all.length < maxLine ? all : '';
     return this.spread === '' ? all : '';
+  }
+
+  private readProcess(at: NumberedLine, stream: Stream | undefined): void {
+    const { format, program, message } = at.line;
+    const isKnown = this.canBeOfEtcd && this.readServer(at, stream);
+    if (!isKnown) {
+      this.programs.read(at, this.streams.size > 0);
+    }
+    const isOwn = isKnown || program === 'etcd' || (program === 'container' && stream && format === 'raw');
+    if (!this.canBeOfEtcd || (format !== 'json' && libraryLine.test(message))) {
+      return;
+    }
+    if (isOwn) {
+      this.errors.readOwn(at);
+    } else if (this.number <= maxExcerptLines) {
+      this.errors.readStray(at);
+    }
   }
 
   /** Returns false if the line is not one of etcd. */
@@ -226,9 +255,10 @@ export class LogReader {
       this.readFault(at, reason ?? 'unknown-error', isFatal);
       return true;
     }
-    if (known?.panic && known.panic.remaining-- > 0 && /^(?:go\.etcd\.io|github\.com\/\w+)\/b?bolt\./.test(message)) {
-      known.recorder.signal('fault', known.panic.at, { reason: 'db-damaged', detail: 'stack' });
-      return true;
+    if (known?.stackLines && format === 'raw') {
+      const area = findArea(readOwnFrame(message) ?? '');
+      known.recorder.run.area ??= area;
+      known.stackLines = area ? 0 : known.stackLines - 1;
     }
     if (isOwn && format !== 'raw' && (level === 'error' || error !== '')) {
       (known ?? this.streamOf(at, pastStart))?.recorder.signal('errorLine', at);
@@ -243,11 +273,11 @@ export class LogReader {
     if (stream) {
       stream.stage = pastStart;
       stream.recorder.signal('fault', at, { reason, detail: isFatal ? 'fatal' : '' });
-      // bbolt also panics if etcd uses a database that it has closed, which says nothing about the file.
-      stream.panic =
-        reason === 'unknown-error' && !/tx closed|database not open/.test(at.line.message)
-          ? { at, remaining: 14 }
-          : undefined;
+    }
+    if (stream && reason === 'unknown-error') {
+      const { fields } = at.line;
+      stream.recorder.run.area ??= findArea(fieldOf(fields, ',"logger":') + fieldOf(fields, ',"caller":'));
+      stream.stackLines = maxStackLines;
     }
   }
 
@@ -261,10 +291,25 @@ export class LogReader {
       isKilled ||
       (etcdUnit.test(message) && /Main process exited|Deactivated successfully|Succeeded/.test(message))
     ) {
-      this.streamOf(at, pastStart)?.recorder.signal(isKilled ? 'killed' : 'exited', at);
-    } else if (etcdUnit.test(message) && /timed out|Failed (?:at step|to)/.test(message)) {
+      this.readEnd(at, isKilled);
+    }
+    if (
+      etcdUnit.test(message) ? /timed out|Failed/.test(message) : /^Failed to start .*etcd|^etcd invoked/i.test(message)
+    ) {
       this.programs.read(at, true);
     }
+  }
+
+  private readContainerEnd(at: NumberedLine): void {
+    const [, origin = '', code] = containerEnd.exec(at.line.message) ?? [];
+    if (this.streams.has(origin) || origin.includes('etcd')) {
+      this.readEnd({ ...at, line: { ...at.line, origin, program: 'container' } }, code === '137');
+    }
+  }
+
+  private readEnd(at: NumberedLine, isKilled: boolean): void {
+    this.streamOf(at, pastStart)?.recorder.signal(isKilled ? 'killed' : 'exited', at);
+    this.errors.noteEnding(at.line.origin);
   }
 
   /** Returns where a line belongs, after beginning a new run if the line does. Undefined if the file cannot have a further host. */

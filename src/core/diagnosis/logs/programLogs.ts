@@ -2,6 +2,7 @@
 
 import { isDumpOfObjects } from '../bundleLayouts';
 import { maxTime, unknownYear } from '../evidence';
+import { errorWords, type LoggedErrors } from './loggedErrors';
 import { decoded, fieldOf, type LogLine } from './logLine';
 import { findProgramMessage, type ProgramMessageId, programMessages } from './programMessages';
 import { addressIn, reasonOf } from './reasons';
@@ -50,14 +51,18 @@ const relevantWords =
 
 const fatalWords =
   /^(?:panic: |fatal error: |(?:error: )?error execution phase |"command failed")|^.{0,40}(?:\b(?:FATAL|CRITICAL)\b|\[emerg\])/;
-const errorWords =
-  /\b(?:error|err|fail(?:s|ed|ure)?|exception|unable|cannot|time(?:d )?out|refused|denied|unhealthy)\b(?![-_]|"?[=:] ?(?:""|null|<nil>|false|\d))|[a-z](?:Error|Exception|Degraded):/i;
 const leadingTime = /^.{0,40}?(\d{4})[-/](\d\d)[-/](\d\d)[ T](\d\d:\d\d:\d\d)/;
 
 /** `talosctl service`, whose events are newest first, and a row of `talosctl services`. */
 const talosService = /^ID +([\w-]{1,40})$/;
 const talosEvent = /^(EVENTS +)?\[([A-Z][a-z]{1,20})\]: (.*)/;
 const talosRow = /(?:^| )etcd +([A-Z][a-z]{1,20}) +(?:OK|Fail|\?) +\S{1,30} ago +(.*)/;
+
+/** The first line of `systemctl status`. Its symbol has several bytes. */
+const unitHead = /^(?:\S{1,3} )?([\w@.-]{1,100}\.service)(?: - |$)/;
+
+/** The first line of `kubectl describe`. */
+const podHead = /^Name: +([\w.-]{1,253})$/;
 
 interface Program {
   readonly recorder: RunRecorder;
@@ -72,10 +77,15 @@ export class ProgramLogs {
   private mentionedAt = Number.NEGATIVE_INFINITY;
   private readonly isDump: boolean;
   private service = '';
+  private unit = '';
+  private pod = '';
   /** The last line in which a script of Bitnami says what it does next. */
   private announcement = '';
 
-  constructor(private readonly file: string) {
+  constructor(
+    private readonly file: string,
+    private readonly errors: LoggedErrors,
+  ) {
     this.isDump = isDumpOfObjects(file);
     const isOfPod = /\/\d+\.log|\/(?:current|previous|logs)\.\w+$/.test(file);
     this.section =
@@ -155,7 +165,11 @@ export class ProgramLogs {
       this.mentionedAt = at.number;
     }
     const isFailure = this.recordFailure(recorder, at, text, message);
-    if (line.level === 'fatal' || fatalWords.test(text)) {
+    const isFatal = line.level === 'fatal' || fatalWords.test(text);
+    if (isFailure || (isFatal && program.isRelated) || (isAboutEtcd && isError(line, text))) {
+      this.errors.add(line.format === 'klog' ? { ...at, line: { ...line, message: text.trimEnd() } } : at);
+    }
+    if (isFatal) {
       recorder.signal('fatalLine', at, { detail: program.isRelated ? '' : 'unrelated' });
     } else if (
       (isAboutEtcd || (program.isRelated && line.level === 'error')) &&
@@ -199,6 +213,17 @@ export class ProgramLogs {
     const [state, message] = isNewest && this.service === 'etcd' ? event : (talosRow.exec(text)?.slice(1) ?? []);
     if (state) {
       return { ...line, message: `service[etcd](${state}): ${message}` };
+    }
+    if (this.service === 'etcd' && /^HEALTH +Fail/.test(text)) {
+      return { ...line, message: 'service is not healthy: etcd' };
+    }
+    this.pod = decoded(podHead.exec(text)?.[1] ?? this.pod);
+    if (this.pod.includes('etcd') && /^Reason: +CrashLoopBackOff/.test(text)) {
+      return { ...line, message: `${this.pod} 0/1 CrashLoopBackOff` };
+    }
+    this.unit = decoded(unitHead.exec(text)?.[1] ?? this.unit);
+    if (this.unit.includes('etcd') && text.startsWith('Active: ')) {
+      return { ...line, message: `${this.unit}: ${text}` };
     }
     this.announcement = text.includes('==> ') ? decoded(text) : this.announcement;
     const isAnswer = text.startsWith('Error: ') && this.announcement.includes('Updating member');

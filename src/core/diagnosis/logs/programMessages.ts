@@ -4,6 +4,8 @@
 const programs = {
   kubeadm: 'kubernetes/kubernetes v1.34.3, cmd/kubeadm/app',
   systemd: 'systemd 252',
+  docker: 'Docker 27',
+  linux: 'Linux 6.1',
   kubelet: 'kubernetes/kubernetes v1.34.3 and v1.23.17, pkg/kubelet',
   apiServer: 'kubernetes/apiserver v0.34.3 and v0.15.12, pkg',
   k3s: 'k3s-io/k3s c5b15879 (1.35) and 84ded911 (2023), pkg; RKE2 embeds it',
@@ -65,6 +67,8 @@ export const programMessages = {
     /\[reset\] [Ff]ailed to remove etcd member/,
   ),
   oldForKubeadm: cause('kubeadm', 'preflight/checks.go', /only supports external etcd version >= (\d+\.\d+\.\d+)/),
+
+  notExecutable: cause('systemd', 'libsystemd-core', /etcd[\w@.-]{0,60}\.service: Failed at step EXEC /),
 
   temporaryPort: cause(
     'k3s',
@@ -175,8 +179,20 @@ export const programMessages = {
   crashLoop: symptom(
     'kubelet',
     'kuberuntime/kuberuntime_manager.go',
-    /restarting failed container[= ]etcd(?![\w-])(?: (?:in )?pod[= ]([\w.-]{1,320}))?|(etcd-[\w.-]{1,100}) +\d\/\d +(?:CrashLoopBackOff|Error)/,
+    /restarting failed container[= ]etcd(?![\w-])(?: (?:in )?pod[= ]([\w.-]{1,320}))?/,
   ),
+  podFails: symptom(
+    'kubelet',
+    'container/sync_result.go; as kubectl get pods prints it',
+    /(?<![\w.-])(?![\w.-]{0,200}(?:operator|backup|defrag|snapshot|guard))([\w.-]{0,100}etcd(?:-[\w.-]{1,100})?) +(?:\d\/\d +(?:CrashLoopBackOff|Error|OOMKilled)|0\/\d +Running)/,
+  ),
+  containerExited: symptom('kubelet', 'as crictl ps -a prints it', /\bExited +etcd +\d/),
+  dockerExited: symptom(
+    'docker',
+    'docker ps -a',
+    /\b(?:Exited|Restarting) \([1-9]\d{0,2}\) .{1,300} (?!k8s_)([\w.-]{0,60}etcd[\w.-]{0,60}) *$|^([\w.-]{0,60}etcd[\w.-]{0,60}) {2}.{1,200} {2}Exit [1-9]/,
+  ),
+  outOfMemory: symptom('linux', 'mm/oom_kill.c', /\betcd invoked oom-killer/),
   probeFailed: symptom(
     'kubelet',
     'prober/prober.go',
@@ -284,6 +300,11 @@ export const programMessages = {
     'systemd',
     'libsystemd-core, libsystemd-shared',
     /etcd\.service:? (?:[Ss]tart operation timed out|failed because a timeout)/,
+  ),
+  unitFailed: hint(
+    'systemd',
+    'libsystemd-core, systemctl',
+    /Job for (etcd[\w@.-]{0,60})\.service failed|\b(etcd[\w@.-]{0,60})\.service: (?:Failed with result|Active: (?:failed|activating|inactive))|^Failed to start [Ee]tcd/,
   ),
   scriptOnly: hint('bitnami', 'libetcd.sh', /==> (?:Initializing etcd|Detected data from previous deployments)/),
   slowApiServer: hint(

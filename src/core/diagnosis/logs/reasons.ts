@@ -86,7 +86,7 @@ const ownFaults = [
   ['join-failed', /cannot fetch cluster info from peer urls/],
   [
     'invalid-flags',
-    /error verifying flags|failed to verify flags|couldn't find local name|but missing from --initial-|expected IP in URL for binding|^invalid value ".{0,300}" for flag -/,
+    /error verifying flags|failed to verify flags|couldn't find local name|but missing from --initial-|expected IP in URL for binding|to match --initial-cluster=|^invalid value ".{0,300}" for flag -/,
   ],
 ] as const satisfies readonly (readonly [string, RegExp])[];
 
@@ -95,6 +95,7 @@ const systemFaults = [
   ['disk-full', /no space left on device|disk quota exceeded/],
   ['disk-failure', /input\/output error|read-only file system/],
   ['address-changed', /bind: cannot assign requested address/],
+  ['listen-name-unknown', /listen tcp:? lookup /],
   ['port-in-use', /bind: address already in use/],
   ['cert-key-mismatch', /private key (?:type )?does not match public key/],
   ['cert-unreadable', /\.(?:crt|key|pem): (?:permission denied|no such file)|failed to find any PEM data/],

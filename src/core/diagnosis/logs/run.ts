@@ -1,4 +1,5 @@
 import { type Evidence, isAfter, latestOf, second } from '../evidence';
+import type { CodeArea } from './codeAreas';
 import type { MessageKind } from './knownMessages';
 import type { Fault, Reason } from './reasons';
 
@@ -89,6 +90,8 @@ export interface Run {
   id?: string;
   clusterId?: string;
   version?: string;
+  /** Where an error that no rule knows has ended it. */
+  area?: CodeArea | undefined;
   /** By their names without hyphens at the start, such as `data-dir`. */
   readonly flags: Map<string, string>;
   /** The member list: the first peer URL for each ID. */

@@ -3,7 +3,7 @@ import { limitOfCopy } from '../../keyspace/copiedKeyspace';
 import { type Evidence, minute, second } from '../evidence';
 import { flagName, flagsIn } from '../files/settingsFile';
 import type { Meaning } from './knownMessages';
-import { decoded, durationOf, fieldOf, type LogLine } from './logLine';
+import { decoded, durationOf, fieldOf, type LogLine, withoutRequests } from './logLine';
 import { addressIn, reasonOf } from './reasons';
 import type { Cost, Run, Signal, SignalKind } from './run';
 
@@ -192,6 +192,11 @@ export class RunRecorder {
           peerIn(groups, fields),
           groups.urls ?? /peer-urls":\["([^"]{1,300})/.exec(fields)?.[1] ?? '',
         );
+        break;
+      case 'storedVersion':
+        this.signal(kind, at, {
+          detail: /^\d+\.\d+/.exec(groups.version ?? fieldOf(fields, ',"cluster-version":'))?.[0],
+        });
         break;
       case 'upgraded':
         this.signal(kind, at, {
@@ -446,9 +451,7 @@ function excerptOf({ message, fields }: LogLine): string {
   const values = names.map(([start, name]) => `${name}=${fieldOf(fields, start)}`).filter(text => !text.endsWith('='));
   // The error comes first, because the end can be cut off.
   const ordered = values.toSorted((a, b) => Number(b.startsWith('error=')) - Number(a.startsWith('error=')));
-  const text = [message.replace(/request ".*" with/, 'request … with'), ...ordered].join(' ');
-  // A panic can print the request that it was applying.
-  return text.replace(/\b(value|password):\\*".*/, '$1:…');
+  return withoutRequests([message, ...ordered].join(' '));
 }
 
 /** Joins spans, which are in the order of their starts, if they are less than `gap` apart. */

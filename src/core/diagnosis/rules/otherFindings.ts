@@ -6,6 +6,7 @@ import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../evide
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../knownMember';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
+import { findLastLine } from '../unquotedErrors';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { isExcerpt, slowMembers } from './loadRules';
 import { defaultPeerUrl, listedUrlOf } from './membershipRules';
@@ -65,11 +66,8 @@ function describeRefusal({ refusal }: Member): Evidence | undefined {
   return refusal && factIn(refusal.endpoint, refusal.error?.code);
 }
 
-function findDownSymptom(
-  { failures, runStates, voters, main, reports }: Cluster,
-  member: Member,
-  hasCause: boolean,
-): Finding<SymptomId> | undefined {
+function findDownSymptom(cluster: Cluster, member: Member, hasCause: boolean): Finding<SymptomId> | undefined {
+  const { failures, runStates, voters, main, reports } = cluster;
   const run = currentRun(member);
   const ports = listPorts(member).map(({ line }) => line);
   const failure = failures.findLast(({ to }) => to === member)?.signal.last;
@@ -88,6 +86,7 @@ function findDownSymptom(
   );
   const lines = [
     absence,
+    findLastLine(cluster, run),
     endOf(run),
     latestOf(ofLauncher.map(({ last }) => last)),
     findLastError(run),
@@ -124,7 +123,11 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
     );
   }
   if (state === 'starting' && run?.hasStart) {
-    return certain('start-unfinished', [member], [findLastError(run), lastOf(run, 'starting', 'opened', 'identity')]);
+    return certain(
+      'start-unfinished',
+      [member],
+      [findLastError(run), findLastLine(cluster, run) ?? lastOf(run, 'starting', 'opened', 'identity')],
+    );
   }
   const refused = failures.find(
     ({ to, signal }) =>

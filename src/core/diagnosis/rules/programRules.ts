@@ -1,8 +1,10 @@
 /** What follows from the words of the programs around etcd. */
 
+import { addressOf } from '../../nodes/urlParts';
 import { type Cluster, currentRun, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, latestOf } from '../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule, type SymptomId } from '../finding';
+import type { Member } from '../knownMember';
 import {
   findSubject,
   type ProgramMessage,
@@ -66,11 +68,17 @@ const definiteFailures: readonly Reason[] = ['ownRefused', 'noAddress', 'noRoute
 
 const unansweredCalls: readonly Reason[] = ['timeout', 'silent', 'closed', 'cut'];
 
+/** Returns true if only a supervisor speaks of a process. */
+function hasOnlyEnded(run: Run | undefined): boolean {
+  return run !== undefined && signalsOf(run, 'exited').length === run.signals.size;
+}
+
 /** Returns what the programs say if no cause is known, the most definite first. */
 export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomId>[] {
   const { clientErrors, reports, members, quorum } = cluster;
-  const isNothingKnown =
-    clientErrors.length === 0 && [...cluster.runStates.values()].every(state => state === 'unknown');
+  const isSilent = (member: Member) =>
+    cluster.runStates.get(member) === 'unknown' || (!member.node && hasOnlyEnded(currentRun(member)));
+  const isNothingKnown = clientErrors.length === 0 && members.every(isSilent);
   const [first, ...others] = [
     ...findMessages(cluster, 'symptom'),
     ...(isNothingKnown ? findMessages(cluster, 'hint') : []),
@@ -86,6 +94,10 @@ export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomI
   const [definite] = definiteFailures.flatMap(reason => clientErrors.findLast(each => each.reason === reason) ?? []);
   const failure =
     definite ?? (first ? undefined : clientErrors.findLast(({ reason }) => unansweredCalls.includes(reason as Reason)));
+  const ofEndpoints = compareEndpoints(cluster);
+  if (ofEndpoints) {
+    return [ofEndpoints, ...messages];
+  }
   const failures = failure
     ? [
         certain('client-failed', [], [failure.last, ...clientErrors.map(({ last }) => last)], {
@@ -102,8 +114,25 @@ export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomI
   return quorum === 'kept' ? [...ends, ...failures, ...messages] : [...failures, ...messages, ...ends];
 }
 
+/** Returns the endpoints that fail beside others that do not. The client then works, so the fault is theirs. */
+function compareEndpoints({ files }: Cluster): Finding<SymptomId> | undefined {
+  const rows = files.flatMap(({ output }) => output?.endpoints ?? []);
+  // If a command was repeated, its last output counts.
+  const endpoints = [...new Map(rows.map(row => [addressOf(row.address), row])).values()];
+  const failed = endpoints.filter(({ state }) => state === 'failed');
+  const working = endpoints.filter(({ state }) => state !== 'failed');
+  if (failed.length === 0 || working.length === 0) {
+    return undefined;
+  }
+  const lines = [...failed, ...working].map(({ evidence }) => evidence);
+  return certain('endpoint-failed', [], lines, { subject: failed.map(({ address }) => address).join(', ') });
+}
+
 /** Returns the last error of each member and of each program. */
-export function findWorstLines({ members, reports }: Cluster): readonly Evidence[] {
+export function findWorstLines({ members, reports, pastReports, files }: Cluster): readonly Evidence[] {
+  if (members.length + reports.length + pastReports.length === 0) {
+    return files.flatMap(({ errors = [] }) => errors.at(-1)?.line ?? []);
+  }
   const ofPrograms = reports
     .filter(({ kind, detail }) => kind === 'errorLine' && (detail !== 'unrelated' || members.length === 0))
     .sort((a, b) => a.detail.length - b.detail.length)

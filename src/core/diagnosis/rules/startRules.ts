@@ -1,4 +1,5 @@
 /** Causes that keep one member from starting, or that end it. */
+
 import { refusedFlags } from '../../operations/etcdUpgrade/etcdFlags';
 import { type Cluster, currentRun, isAlone } from '../clusterPicture';
 import { type Evidence, factIn, minute } from '../evidence';
@@ -7,12 +8,14 @@ import { type CauseId, certain, type Finding, isExplained, likely, type Rule } f
 import { factOnNode, flagOf, idOf, type Member, ownPeerUrl } from '../knownMember';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../logs/run';
 import type { ReadFile } from '../readDiagnostics';
+import { findDefect, findVersion } from './releaseRules';
 
 /** What a line names, for each cause that needs it. */
 const subjects: Partial<Record<CauseId, RegExp>> = {
   'unknown-flag': /not defined: -+([\w-]{1,80})/,
   'env-shadows-flag': /(ETCD_\w{1,80})/,
   'port-in-use': /listen tcp (\S{1,300}): bind/,
+  'listen-name-unknown': /lookup ([\w.-]{1,253})/,
   'address-changed': /listen tcp (\S{1,300}):\d+: bind/,
   'data-of-newer-release': /(?:cluster version: |version ")(\d+\.\d+)/,
   'settings-unreadable': /open (\/[\w./-]{1,200}):/,
@@ -53,12 +56,19 @@ export const ownFault: Rule = (cluster, earlier) =>
       return [certain('already-bootstrapped', [member], [line, ...findUnusedDatabases(member)])];
     }
     const support = supportOf(member, id);
+    const version = findVersion(member);
+    const defect = findDefect(version, line);
+    if (defect && version && id === 'unknown-error') {
+      return [likely('known-defect', [member], [line, lastOf(run, 'starting')], { defect })];
+    }
     const isGuess =
-      fault.detail === 'stack' ||
       (id === 'data-dir-locked' && fault.detail === '') ||
       (line.text.includes('error listing data dir') && support.length === 0);
     return [
-      (isGuess ? likely : certain)(id, [member], [line, ...support], { subject: subjects[id]?.exec(line.text)?.[1] }),
+      (isGuess ? likely : certain)(id, [member], [line, ...support], {
+        subject: subjects[id]?.exec(line.text)?.[1],
+        defect,
+      }),
     ];
   });
 
