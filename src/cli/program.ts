@@ -28,6 +28,8 @@ const groups: Readonly<Record<string, string>> = {
 /** Commands of etcdctl and kubectl that users type out of habit, each with the equivalent of etcdscope. */
 const habits: readonly (readonly [RegExp, string])[] = [
   [/^get .*--prefix/, 'list PREFIX --recursive, or etcdscope export PREFIX for the values'],
+  [/^watch .*--prefix/, 'watch PREFIX'],
+  [/--print-value-only/, 'get KEY'],
   [/--rev\b/, 'COMMAND --at REVISION'],
   [/^describe\b/, 'get TYPE/NAME, or etcdscope why TYPE/NAME'],
   [/ (-l|--selector)\b/, 'get TYPE -l app=web'],
@@ -43,6 +45,14 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^compaction\b/, 'compact'],
   [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
 ];
+
+/** The hint must answer the option that the error names, so what follows that option does not count. */
+function findHabit(args: readonly string[], error: string): string | undefined {
+  const option = /^Unknown option '(-[\w-]+)/.exec(error)?.[1];
+  const at = args.findIndex(word => word.split('=')[0] === option);
+  const typed = (at < 0 ? args : args.slice(0, at + 1)).join(' ');
+  return habits.find(([pattern]) => pattern.test(typed))?.[1];
+}
 
 /** As in etcdctl, each `--endpoints` adds to the list. */
 function addToList(value: string, list: string | undefined): string {
@@ -221,9 +231,7 @@ export async function runProgram(given: readonly string[]): Promise<void> {
         "$1'",
       );
       const sentence = withoutValue.replace(/^error: (.)/, (_, letter: string) => letter.toUpperCase());
-      const [, meant] =
-        (error.code.startsWith('commander.unknown') && habits.find(([typed]) => typed.test(program.args.join(' ')))) ||
-        [];
+      const meant = error.code.startsWith('commander.unknown') && findHabit(program.args, sentence);
       const advice = meant
         ? `${sentence.split('\n')[0]}\nUse: etcdscope ${meant}`
         : `${sentence}\nFor the options of a command, add --help.`;
