@@ -47,8 +47,7 @@ describe('a diagnosis of a cluster that does not answer', () => {
   it('fetches the logs through ssh, and opens the line that shows the cause', async () => {
     const { page, screenshot } = workbench();
     const readAttempts = await placeSudoLookalike(ssh, 'right');
-    await panel().getByRole('button', { name: 'Add Logs or Files…' }).click();
-    await pick(page, 'Through ssh…');
+    await panel().getByRole('button', { name: 'Diagnose the Nodes…' }).click();
     await enterText(page, 'node');
     await quickInput(page).getByText('Password for sudo on node').waitFor();
     await screenshot('diagnosis with the question of sudo');
