@@ -150,6 +150,10 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       title: l10n.t('The CIS profile of RKE2 requires a user and a group etcd, which this machine lacks'),
       remedy: l10n.t('Create them with useradd -r -M -U -s /sbin/nologin etcd, and start the server again.'),
     },
+    noTalosImage: {
+      title: l10n.t('Talos cannot pull the image of etcd'),
+      remedy: l10n.t('Check that the node reaches the registry. talosctl dmesg has the reason.'),
+    },
     noTalosAddress: {
       title: l10n.t('Talos finds no address for etcd on this node'),
       remedy: l10n.t(

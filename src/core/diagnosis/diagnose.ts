@@ -226,6 +226,12 @@ const loggedCredential =
 const writtenValue =
   /(["'](?:data|stringData|value)\\*["'] ?:|etcdctl.{0,600}?\bput\b).*?(?=etcdserver: |rpc error: |$)/g;
 
+/** What follows a word such as `auth:` can be a plain word, which must not be cut out of all others. */
+function hide(text: string, credential: string): string {
+  const pattern = /^[a-z]{1,3}$/.test(credential) ? new RegExp(`\\b${credential}\\b`, 'g') : credential;
+  return text.replaceAll(pattern, '(hidden)');
+}
+
 function withoutCredentials(line: Evidence): Evidence {
   const found = [
     ...credentialsIn(line.text),
@@ -234,7 +240,7 @@ function withoutCredentials(line: Evidence): Evidence {
     .filter(credential => credential !== '')
     .sort((a, b) => b.length - a.length);
   const text = found
-    .reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text.replaceAll(writtenValue, '$1 … '))
+    .reduce(hide, line.text.replaceAll(writtenValue, '$1 … '))
     // A password can contain the characters at which the search has ended it.
     .replace(/(["'])\(hidden\).{0,300}?(?=\1)|\(hidden\)(?!@)\S*/g, '$1(hidden)');
   // The reason is at the end of a long error.

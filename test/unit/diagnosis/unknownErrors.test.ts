@@ -54,6 +54,8 @@ describe('the diagnosis of what no rule knows', () => {
       'Mar 02 09:00:00 cp-1 etcd[70]: etcd Version: 3.4.30',
       'Mar 02 09:00:00 cp-1 etcd[70]: failed to polish request "put:<key:"/a" value:"hunter2" >" with response ""',
       'Mar 02 09:00:00 cp-1 etcd[70]: failed to read {Key:/a Value:hunter2}',
+      'Mar 02 09:00:00 cp-1 etcd[70]: failed to apply {Index:7 Data:[104 117 110]} hunter2',
+      'EtcdException: etcd error: Compare failed : [hunter2 != a]',
       'Mar 02 09:00:00 cp-1 etcd[70]: cannot reach https://root:hunter2@gauge',
       'Mar 02 09:00:00 cp-1 etcd[70]: recognized and used environment variable ETCD_ODD=hunter2',
     );
@@ -71,6 +73,11 @@ describe('the diagnosis of what no rule knows', () => {
     assert.match(
       await reportOf(begin, journal('listen tcp: lookup localhost on 10.0.0.53:53: no such host')),
       /✕ cp-1 cannot start: the name "localhost".*\/etc\/hosts/,
+    );
+    assert.match(await reportOf(start('3.5.21'), 'run.sh: line 3:  57 Killed  etcd --name a'), /✕ Something outside/);
+    assert.match(
+      await reportOf(`INFO[2026-03-02 09:00:00] ${json('fatal', 'odd gauge')}  component=etcd`),
+      /odd gauge/,
     );
     const killed = await reportOf(`etcd-1  | ${start('3.5.21')}`, 'etcd-1 exited with code 137');
     assert.match(killed, /✕ Something outside of etcd kills.*On its node/);
@@ -129,6 +136,9 @@ describe('the diagnosis of what no rule knows', () => {
       [['Mar 02 09:00:00 n1 systemd[1]: etcd.service start operation timed out. Terminating.'], /^journalctl -u etcd /],
       [['× etcd-events.service - etcd', '     Active: failed (Result: exit-code)'], /^journalctl -u etcd-events /],
       [['apisix-etcd-0 0/1 CrashLoopBackOff 7 12m'], /^etcdscope diagnose --kube-context /],
+      [['10.0.0.3 etcd Failed ? 2m ago odd', '10.0.0.4 etcd Running OK 2h ago Health check successful'], /^talosctl /],
+      [['[{"endpoint":"10.0.0.1:2379","health":true},{"endpoint":"10.0.0.2:2379","health":false}]'], /10\.0\.0\.2$/],
+      [['Job for snap.a.daemon-etcd.service failed.'], /^journalctl -u snap\.a\.daemon-etcd /],
       [['pod/myetcd-0 0/1 Running 4 10m'], /--kube-context /],
       [['etcd-cp2 0/1 CrashLoopBackOff 7 12m', json('info', 'ready to serve client requests')], /--kube-context /],
       [['Name:  shop-etcd-0', '    State: Waiting', '      Reason:  CrashLoopBackOff'], /--kube-context /],

@@ -40,16 +40,22 @@ const memberRow =
 const statusRow =
   /^\|? *\S+:\d+ *[,|] *([\da-f]{8,16}) *[,|] *3\.[\d.]+ *[,|](?: *3\.[\d.]+ *[,|])? *([\d.]+) ([kMG]?)B/;
 const endpointRows = [
-  ['healthy', /^(\S+) is healthy: |^\| *(\S+:\d+) *\| *true /],
+  ['healthy', /^(\S+) is healthy: |^\| *(\S+:\d+) *\| *true |^\{"endpoint":"([^"]+)","health":true/],
   ['answering', /^\|? *(\S+:\d+) *[,|] *[\da-f]{8,16} *[,|] *3\./],
-  ['failed', /^(\S+) is unhealthy: |^\| *(\S+:\d+) *\| *false |^Failed to get the status of endpoint (\S+:\d+) /],
+  [
+    'failed',
+    /^(\S+) is unhealthy: |^\| *(\S+:\d+) *\| *false |^\{"endpoint":"([^"]+)","health":false|^Failed to get the status of endpoint (\S+:\d+) /,
+  ],
 ] as const;
 const fileRow = /^[d-][rwxsStT-]{9}\S? +\d+ +(\S+) +\S+ +([\d.]+)([KMG]?) .* (member|snap|wal|db|\S+\.(?:wal|snap))$/;
 const diskRow = /\s\d[\d.,]*\w? +\d[\d.,]*\w? +(\d{1,3})% +(\/\S*)$/;
 
 /** Returns undefined if the lines have no such output. */
 export function readPastedOutput(file: string, lines: ReadonlyMap<number, string>): PastedOutput | undefined {
-  const short = [...lines].filter(([, text]) => text.length < maxLine);
+  const short = [...lines]
+    .filter(([, text]) => text.length < maxLine)
+    // The JSON of etcdctl has all endpoints in one line.
+    .flatMap(([line, text]) => text.split(/[[,](?=\{"endpoint":)/).map(part => [line, part] as const));
   const rows = <Row>(pattern: RegExp, rowOf: (cells: readonly string[], evidence: Evidence) => Row): Row[] =>
     short
       .flatMap(([line, text]) => {

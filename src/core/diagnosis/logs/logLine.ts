@@ -212,7 +212,8 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
   }
   const inTerminal = logrusInTerminal.exec(text);
   if (inTerminal) {
-    return line('logrus', '', inTerminal[1], text.slice(inTerminal[0].length));
+    const message = text.slice(inTerminal[0].length);
+    return message.startsWith(jsonStart) ? jsonLine(message, wrapper) : line('logrus', '', inTerminal[1], message);
   }
   // People also paste only the end of a line of JSON.
   if (text.startsWith('"msg":"')) {
@@ -309,5 +310,6 @@ export function withoutUsers(text: string): string {
 export function withoutRequests(text: string): string {
   return text
     .replace(/request ".*" with/, 'request ... with')
-    .replace(/\b(value|password):\\*".*|(Value):(?<=\bKey:\S{1,300} Value:).*/, '$1$2:...');
+    .replace(/\b(value|password):\\*".*|(Value):(?<=\bKey:\S{1,300} Value:).*/, '$1$2:...')
+    .replace(/\b((?:String|Binary)?Data):(?:\[|map\[).*|(Compare failed) ?:.*/, '$1$2:...');
 }

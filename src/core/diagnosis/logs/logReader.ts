@@ -44,6 +44,7 @@ const pastStart = 5;
 /** The programs whose lines in a journal can be those of etcd. */
 const runsEtcd = /etcd|^(?:|container|k3s|rke2|k0s|docker.*|podman|bash|sh|[\da-f]{12})$/;
 const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}(?::|(?<=\.service)) /;
+const killedInShell = /^(?:\S{1,200} line \d{1,6}: +\d{1,10} Killed +\S{0,200}etcd\b|Killed$)/;
 /** Docker Compose names the container, as in the prefix of its lines. */
 const containerEnd = /^([\w.-]{1,80}) exited with code (\d{1,3})\b/;
 /** Beside its JSON, etcd itself writes only these. */
@@ -161,6 +162,8 @@ export class LogReader {
       this.readSupervisor(at);
     } else if (format === 'raw' && containerEnd.test(message)) {
       this.readContainerEnd(at);
+    } else if (format === 'raw' && stream && killedInShell.test(message)) {
+      this.readEnd(at, true);
     } else {
       this.readProcess(at, stream);
     }

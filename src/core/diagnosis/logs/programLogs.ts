@@ -212,7 +212,9 @@ export class ProgramLogs {
     const [, isNewest, ...event] = talosEvent.exec(text) ?? [];
     const [state, message] = isNewest && this.service === 'etcd' ? event : (talosRow.exec(text)?.slice(1) ?? []);
     if (state) {
-      return { ...line, message: `service[etcd](${state}): ${message}` };
+      // Each row is of a different node, so a healthy one ends the trouble of no other.
+      const origin = isNewest ? line.origin : decoded(/^(\S{1,60}) +etcd /.exec(text)?.[1] ?? line.origin);
+      return { ...line, origin, message: `service[etcd](${state}): ${message}` };
     }
     if (this.service === 'etcd' && /^HEALTH +Fail/.test(text)) {
       return { ...line, message: 'service is not healthy: etcd' };

@@ -106,6 +106,7 @@ export const programMessages = {
   ),
   noEtcdUser: cause('rke2', 'cli/cmds/profile_linux.go', /missing required.{0,40}unknown (?:user|group) etcd/),
 
+  noTalosImage: cause('talos', 'system/service_runner.go', /service\[etcd\]\(Failed\): .{0,60}failed to pull image/),
   noTalosAddress: cause('talos', 'system/service_runner.go', /Waiting for etcd spec/),
   alreadyBootstrapped: cause('talos', 'system/services/etcd.go', /etcd data directory is not empty/),
   twoMembers: cause(
@@ -251,7 +252,7 @@ export const programMessages = {
   talosUnhealthy: symptom(
     'talos',
     'system/service_runner.go',
-    /service\[etcd\]\(\w{1,20}\): Health check failed|Error running Containerd\(etcd\)|service is not healthy: etcd|service \\?"etcd\\?" not in expected state/,
+    /service\[etcd\]\((?:Failed\)|\w{1,20}\): Health check failed)|Error running Containerd\(etcd\)|service is not healthy: etcd|service \\?"etcd\\?" not in expected state/,
   ),
 
   memberUnhealthy: symptom(
@@ -304,7 +305,7 @@ export const programMessages = {
   unitFailed: hint(
     'systemd',
     'libsystemd-core, systemctl',
-    /Job for (etcd[\w@.-]{0,60})\.service failed|\b(etcd[\w@.-]{0,60})\.service: (?:Failed with result|Active: (?:failed|activating|inactive))|^Failed to start [Ee]tcd/,
+    /Job for ([\w.-]{0,60}etcd[\w@.-]{0,60})\.service failed|(?<![\w.-])([\w.-]{0,60}etcd[\w@.-]{0,60})\.service: (?:Failed with result|Active: (?:failed|activating|inactive))|^Failed to start [Ee]tcd/,
   ),
   scriptOnly: hint('bitnami', 'libetcd.sh', /==> (?:Initializing etcd|Detected data from previous deployments)/),
   slowApiServer: hint(

@@ -40,7 +40,10 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
   // Beside a member in trouble, a client that fails says nothing new.
   const ofPrograms = (causes.length === 0 ? findProgramSymptoms(cluster) : []).filter(
     ({ id }) =>
-      id === 'program-ended' || ofEtcd.length === 0 || (id !== 'client-failed' && !members.some(({ node }) => node)),
+      id === 'program-ended' ||
+      id === 'endpoint-failed' ||
+      ofEtcd.length === 0 ||
+      (id !== 'client-failed' && !members.some(({ node }) => node)),
   );
   const found = [...ofEtcd, ...ofPrograms, ...nodeWarnings(cluster, causes)];
   const isShownHealthy = cluster.main !== undefined || (cluster.quorum === 'kept' && !isExcerpt(members));

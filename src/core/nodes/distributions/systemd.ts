@@ -162,7 +162,7 @@ export const systemd: Distribution = {
   service: 'etcd',
   settingsFiles: ['/etc/default/etcd', '/etc/etcd/etcd*.conf', '/etc/etcd/etcd*.env', '/etc/etcd/etcd*.y*ml'],
   isRecognized: ({ hasUnit }) => hasUnit,
-  words: /\betcd[\w@-]{0,60}\.service\b|^Failed to start [Ee]tcd/m,
+  words: /etcd[\w@-]{0,60}\.service\b|^Failed to start [Ee]tcd/m,
   writeLogCommand: ({ unit }) => `journalctl -u ${shellWord(unit)} -n 10000 -o short-iso`,
   driver,
   planRestore: restoreEachMember,
