@@ -26,7 +26,7 @@ export function describeLeftOut(chain: BackupChain): readonly string[] {
         name('contradicts'),
       ),
     missing && l10n.t('The backup lacks the revisions {0} to {1}.', numberText(missing.from), numberText(missing.to)),
-    l10n.t('It ends at revision {0}.', numberText(revision)),
+    l10n.t('What is intact ends at revision {0}.', numberText(revision)),
     name('afterGap') && l10n.t('These later parts are left out: {0}.', name('afterGap')),
   ];
   return sentences.flatMap(sentence => sentence || []);

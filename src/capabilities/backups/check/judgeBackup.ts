@@ -65,7 +65,8 @@ function judgeChain(chain: BackupChain, description: SnapshotDescription): Judgm
   }
   const leftOut = describeLeftOut(chain);
   if (leftOut.length > 0) {
-    return { level: 'bad', sentence: leftOut.join(' ') };
+    const advice = l10n.t('etcdscope snapshot rebuild makes a snapshot of what is intact.');
+    return { level: 'bad', sentence: [...leftOut, advice].join(' ') };
   }
   const facts = {
     count: numberText(used.length - 1),

@@ -16,7 +16,8 @@ export async function listFaults(
   signal: AbortSignal | undefined,
 ): Promise<readonly string[]> {
   const [only] = sources;
-  if (sources.length > 1 || only?.database === undefined || only.log !== undefined) {
+  const lacksParts = only?.chain && describeLeftOut(only.chain).length > 0;
+  if (sources.length > 1 || lacksParts || only?.database === undefined || only.log !== undefined) {
     return sources.flatMap(({ chain }) => (chain && describeLeftOut(chain).join(' ')) || []);
   }
   try {
