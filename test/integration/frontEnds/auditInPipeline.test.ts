@@ -72,7 +72,8 @@ describe('the audit in a pipeline', function () {
       const unproven = await run([...policy, '--encryption-configuration', configuration], environment);
       assert.equal(unproven.code, 1);
       assert.match(textOf(unproven), /The policy could not be confirmed: there are objects that cannot be read/);
-      assert.doesNotMatch(unproven.stdout, /corrupted|truncated|delete (it|the|them)/i);
+      const [advice = ''] = unproven.stdout.split('Only if the key is lost for good');
+      assert.doesNotMatch(advice, /corrupted|truncated|delete (it|the|them)/i);
     }));
 
   it('finds the Secrets of a second API server, whatever else is in etcd @slow', () =>

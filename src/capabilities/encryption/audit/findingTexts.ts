@@ -197,7 +197,9 @@ function texts(): Texts {
           'If the API servers use this configuration, they cannot list {resource}. Otherwise, choose the file that they use, and audit again.',
           { resource },
         ),
-        l10n.t('If the key is lost, restore the objects from a backup.'),
+        l10n.t(
+          'Only if the key is lost for good, restore the objects from a backup that a different key has encrypted.',
+        ),
         describeLastResort(),
       ].join(' '),
       actions: ['chooseConfiguration'],
