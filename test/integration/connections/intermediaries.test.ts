@@ -96,7 +96,10 @@ describe('what is between a connection and its members @slow', function () {
       const path = join(folder, 'whole.db');
       const save = (endpoint: string, ...args: string[]) =>
         answer(endpoint, 'snapshot', 'save', path, '--overwrite', ...args);
-      assert.match(await save(team), /✓ Saved whole\.db: 2 keys[\s\S]+the whole cluster, not only the namespace/);
+      assert.match(
+        await save(team),
+        /▲ Saved whole\.db: 2 keys[\s\S]+the whole cluster, not only the namespace.*quota is unknown/,
+      );
       assert.match(await save(team, '--member=member2'), /member2 cannot be chosen/);
       const own = await save(gateway, '--member=member2');
       assert.match(own, /✓ Saved/);

@@ -85,7 +85,7 @@ const questions: readonly (readonly [
     'How do we restore that backup?',
     'check',
     { connection: 'backup-db', what: 'snapshot restore-plan', system: 'kubeadm' },
-    /etcdutl snapshot restore/,
+    / snapshot restore .*etcdutl/,
   ],
   [
     'How many Pods does each namespace have?',

@@ -65,7 +65,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   members: [{}, /Single member: if it fails[\s\S]+\| Leader \|/],
   load: [{ seconds: 1 }, /sends the most to clients[\s\S]+Find the Client/],
   'snapshot save': [{ file: savedFile }, /4 keys at revision 5[\s\S]+Plaintext: 1 Secret/],
-  'snapshot restore-plan': [{ system: 'kubeadm' }, /etcdutl snapshot restore/],
+  'snapshot restore-plan': [{ system: 'kubeadm' }, / snapshot restore .*etcdutl/],
   'snapshot rebuild': [{}, /4 keys at revision 5, all certain/],
   'snapshot schedule': [{ system: 'kubernetes' }, /kind: CronJob/],
   get: [{ key: '/registry/namespaces/shop' }, /kind: Namespace/],
@@ -161,7 +161,7 @@ describe('the capabilities, without VS Code', () => {
       for (const kind of kindsOf[capability.needs]) {
         const answer = await run(capability, kind);
         const report = markdownOfReport(answer.report);
-        assert.match(report.replaceAll('\\', ''), expected, kind);
+        assert.match(report.replaceAll('\\', ''), expected, `${kind}: ${report}`);
         for (const text of [report, ...answer.formats.map(format => format.write())]) {
           assert.ok(text.length > 0 && !text.includes(password));
         }

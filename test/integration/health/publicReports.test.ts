@@ -1,4 +1,5 @@
 /** Situations from public issue trackers, rebuilt with a real etcd: what the reports say to somebody who is in them. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, open as openFile, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
@@ -6,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { judgeBackup } from '../../../src/capabilities/backups/check/judgeBackup';
 import { restoreGuideView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
 import { savedText } from '../../../src/capabilities/backups/save/savedSnapshotText';
 import { statusReport } from '../../../src/capabilities/backups/status/statusReport';
@@ -443,8 +445,10 @@ describe('a situation from a public report', function () {
         sources: [],
         isPlainFile: true,
         keyNames: [],
+        fault: (await judgeBackup({ path }, {})).fault?.sentence,
       } as const;
-      assert.equal(restoreGuideView(plan, 'a').verdict.sentence, 'The snapshot is incomplete');
+      const { sentence, detail } = restoreGuideView(plan, 'a').verdict;
+      assert.match(`${sentence}: ${detail}`, /^The backup is not usable: Incomplete/);
     }));
 
   it('etcd-io/etcd#13630: the certificate of a server is used for a client', () =>

@@ -109,8 +109,15 @@ export async function recordDeadMember(
       }
     };
     const backUp = async (file: string) => {
-      await etcd.etcdctl(['snapshot', 'save', file]);
-      return caughtUp();
+      // A lease can expire during the save, and then it is unknown which revision the file has.
+      for (let attempt = 0; attempt < 10; attempt++) {
+        const before = await caughtUp();
+        await etcd.etcdctl(['snapshot', 'save', file]);
+        if ((await caughtUp()) === before) {
+          return before;
+        }
+      }
+      throw new Error('The revision changed during each save.');
     };
     await work(true);
     const old = await backUp(oldBackup);

@@ -37,6 +37,7 @@ stop() { [ ! -s "$NODE.pid" ] || { kill "$(cat "$NODE.pid")"; flock "$NODE.pid" 
 case $1 in
   show) [[ $4 != Fragment* ]] || echo "$NODE/etcd.service" ;;
   cat) false ;;
+  is-failed) flock -n "$NODE.pid" true ;;
   stop) stop ;;
   start | restart)
     stop
