@@ -106,7 +106,11 @@ describe('members that all advertise 127.0.0.1 @slow', function () {
     const output = await etcdscope(['diagnose', '--all', ...throughAll], 1);
     const scripts = [...output.matchAll(/# On (\w+), as root:\n( *\(\n.*?\n *\))\n/gs)];
     assert.deepEqual(scripts.map(([, node]) => node).sort(), controllers, output);
-    const asUser = (script = '') => `unset \${!ETCDCTL_@}\n${script}`;
+    // The scripts check for the program and the unit of k0s, which these nodes lack.
+    const placePrograms = `mount -t tmpfs -o mode=755 none /usr/local/bin
+      for name in k0s systemctl journalctl; do install /bin/true /usr/local/bin/$name; done`;
+    await Promise.all(controllers.map(node => nodes().shell(node, placePrograms)));
+    const asUser = (script = '') => `unset \${!ETCDCTL_@}; PATH=/usr/local/bin:$PATH\n${script}`;
     const [, , ofOther] = scripts.find(([, node]) => node !== 'cp1') ?? [];
     await assert.rejects(nodes().shell('cp1', asUser(ofOther)), /\nThe expected member does not answer here/);
     for (const [, node = '', script] of scripts) {
