@@ -249,7 +249,7 @@ describe('the judgment of a backup @newEtcd', function () {
       const from = revision > 10 && revision < 16 ? original : store;
       const { text } = await run('snapshot', 'rebuild', file, '--from', from, `--at=${revision}`);
       assert.doesNotMatch(text, /not usable/);
-      assert.match(text, revision < 16 ? /revisions \d+ to 16:|goes on to revision 16/ : /^/);
+      assert.match(text, revision < 16 ? /revisions \d+ to 16:|continue to revision 16/ : /^/);
       const { stdout } = await run('export', '/app/', '--snapshot', original, `--at=${revision}`, '-o', 'script');
       assert.equal(await readKeys(file), stdout);
       assert.notEqual(stdout, '', text);

@@ -60,7 +60,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView<RebuildButton> {
       ),
     rebuilt.unreadUpTo !== undefined &&
       l10n.t(
-        'The store goes on to revision {0}. A restore also discards the writes in its later parts, which are not listed here.',
+        'The backups continue to revision {0}. A restore also discards those writes, which are not listed here.',
         numberText(rebuilt.unreadUpTo),
       ),
     rebuilt.raisedRevision !== undefined &&

@@ -237,6 +237,7 @@ export function advisoryTexts(): Readonly<Record<string, string>> {
     defragmentationCrash: l10n.t(
       'A member that crashes during defragmentation can return with different revisions than the others (3.5.0 to 3.5.5).',
     ),
+    removedMemberPanic: l10n.t('A member can fail to start after a different one was removed (3.5.0).'),
     defragmentationDuringSnapshot: l10n.t(
       'Defragmenting a member while it receives a snapshot from the leader can corrupt its database (before 3.4.38, 3.5.23 and 3.6.5).',
     ),
@@ -249,7 +250,6 @@ export function advisoryTexts(): Readonly<Record<string, string>> {
     zombieMembers: l10n.t(
       'An upgrade to 3.6 can fail or bring back removed members (before 3.5.26). Upgrade to 3.5.32 or newer first.',
     ),
-    removedMemberPanic: l10n.t('A member can fail to start after a different one was removed (3.5.0).'),
     learnerPromotion: l10n.t('A member can fail to start after a learner was promoted (before 3.6.4).'),
     forceNewCluster: l10n.t(
       'Starting a member with --force-new-cluster can leave it unable to start again (before 3.5.36, 3.6.17 and 3.7.4).',
