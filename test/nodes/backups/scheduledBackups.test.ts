@@ -48,10 +48,7 @@ describe('scheduled backups of a real node', function () {
     );
     await nodes.on('cp1', 'tar -xzf /share/stores.tgz -C /root');
     const store = '/root/gardener/lzw/v2';
-    await expectOutput(
-      `snapshot check cp1:${store} --max-age 999999h`,
-      /All parts are intact.*revision 16\..*exit 0$/s,
-    );
+    await expectOutput(`snapshot check cp1:${store} --max-age 999999h`, /All parts are intact.*revision 16 .*exit 0$/s);
     const newest = (await nodes.on('cp1', `ls ${store}/Incr-00000015*`)).trim();
     await expectOutput(`snapshot rebuild --from cp1:${newest}`, /6 keys at revision 16/);
     await nodes.on('cp1', `rm ${store}/Incr-00000011*`);
