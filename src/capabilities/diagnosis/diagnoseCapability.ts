@@ -3,7 +3,9 @@ import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { Shape, ShapeType } from '../../core/base/shape';
 import { type Diagnosis, diagnose } from '../../core/diagnosis/diagnose';
 import { type Capability, field, inputOf, jsonFormat } from '../capability';
-import { type DiagnosisButton, diagnosisData, diagnosisView, unreadLines } from './diagnosisView';
+import { diagnosisData } from './diagnosisData';
+import { type DiagnosisButton, diagnosisView } from './diagnosisView';
+import { unreadLines } from './unreadSection';
 
 const isTime: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\d/.test(value) && Date.parse(value) > 0;

@@ -1,0 +1,62 @@
+import type { Diagnosis } from '../../core/diagnosis/diagnose';
+import type { Finding } from '../../core/diagnosis/finding';
+import { idOf } from '../../core/diagnosis/knownMember';
+import { wordsOf } from './causeText';
+import { describeCause } from './describeCause';
+import { decideVerdict } from './diagnosisVerdict';
+import { directoriesOf } from './directorySection';
+import { chooseRequest } from './nextRequest';
+import { nodeData } from './nodeSection';
+import { remarkTexts, symptomTexts } from './otherTexts';
+import { findOfferFor, findRepairOffers } from './repairOffer';
+
+/** Returns a diagnosis as data. docs/diagnosis.md describes it. */
+export function diagnosisData(diagnosis: Diagnosis): object {
+  const { cluster, causes, symptoms, remarks, unread } = diagnosis;
+  const repair = findRepairOffers(diagnosis);
+  const request = chooseRequest(diagnosis);
+  const dataOf = ({ id, members, certainty, evidence }: Finding<string>) => ({
+    id,
+    members: members.map(({ name }) => name),
+    certainty,
+    evidence: evidence.map(({ file, line, text }) => ({ file, line, text })),
+  });
+  return {
+    verdict: decideVerdict(diagnosis, repair),
+    request: request && { id: request.id, title: request.sentence, command: request.command },
+    repairs: repair.offers.map(({ title, condition, command }) => ({ title, condition, command })),
+    causes: causes.map(cause => {
+      const { title, meaning, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
+      return {
+        ...dataOf(cause),
+        title,
+        meaning: meaning || undefined,
+        remedy,
+        repair: findOfferFor(repair, cause)?.command,
+        commands,
+        alternative,
+        danger,
+      };
+    }),
+    symptoms: symptoms.map(each => ({ ...dataOf(each), ...symptomTexts[each.id](wordsOf(diagnosis, each)) })),
+    remarks: remarks.map(each => ({ ...dataOf(each), ...remarkTexts[each.id](wordsOf(diagnosis, each)) })),
+    errors: diagnosis.errors.map(({ file, line, text, count }) => ({ file, line, text, count })),
+    quorum: cluster.quorum,
+    members: cluster.members.map(member => ({
+      name: member.name,
+      id: idOf(member),
+      state: diagnosis.states.get(member)?.kind ?? 'removed',
+      version: member.answer?.version ?? member.runs.at(-1)?.version,
+      ...nodeData(member),
+    })),
+    dataDirectories: directoriesOf(cluster).map(({ name, member, problem = null, release, log }) => ({
+      name,
+      member,
+      problem,
+      release,
+      lastIndex: log?.lastIndex,
+      lastTerm: log?.lastTerm,
+    })),
+    notUsed: unread.map(({ name, reason }) => ({ file: name, reason })),
+  };
+}
