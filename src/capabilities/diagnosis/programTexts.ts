@@ -430,7 +430,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     apiServerDown: {
       title: l10n.t('The API server is down, and these lines do not say whether etcd is the reason'),
-      remedy: l10n.t('It ends whenever it cannot reach etcd, but also for faults of its own.'),
+      remedy: l10n.t('An API server can exit because it cannot reach etcd, but also for other reasons.'),
     },
   };
   return texts[message as Explained];

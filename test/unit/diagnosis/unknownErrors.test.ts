@@ -50,17 +50,36 @@ describe('the diagnosis of what no rule knows', () => {
   });
 
   it('cuts requests and credentials out of them', async () => {
-    const report = await reportOf(
+    const { errors } = await diagnoseLines(
       'Mar 02 09:00:00 cp-1 etcd[70]: etcd Version: 3.4.30',
       'Mar 02 09:00:00 cp-1 etcd[70]: failed to polish request "put:<key:"/a" value:"hunter2" >" with response ""',
       'Mar 02 09:00:00 cp-1 etcd[70]: failed to read {Key:/a Value:hunter2}',
       'Mar 02 09:00:00 cp-1 etcd[70]: failed to apply {Index:7 Data:[104 117 110]} hunter2',
+      'Mar 02 09:00:00 cp-1 etcd[70]: failed to turn {Method:PUT Path:/a Val:hunter2}: the knob is loose',
+      'Mar 02 09:00:00 cp-1 etcd[70]: failed to lift odd.Lever{Text:"a}hunter2", Size:1}',
+      'Mar 02 09:00:00 cp-1 etcd[70]: failed to cut {inner:{a:1} text:hunter2',
       'EtcdException: etcd error: Compare failed : [hunter2 != a]',
       'Mar 02 09:00:00 cp-1 etcd[70]: cannot reach https://root:hunter2@gauge',
       'Mar 02 09:00:00 cp-1 etcd[70]: recognized and used environment variable ETCD_ODD=hunter2',
     );
+    const report = JSON.stringify(errors);
     assert.match(report, /failed to polish/);
     assert.doesNotMatch(report, /hunter2/);
+  });
+
+  it('keeps the words after a flag, and after a struct', async () => {
+    const flag = json('warn', 'odd while --client-cert-auth is enabled', { error: 'the gauge is upside down' });
+    assert.match(await reportOf(flag), /the gauge is upside down/);
+    assert.match(await reportOf(json('error', 'failed to turn {Val:a}: the knob is loose')), /the knob is loose/);
+  });
+
+  it('does not blame a container that was replaced long ago', async () => {
+    const row = (age: string, state: string, pod = 'etcd-cp1') =>
+      `3f2a1b 9c8d7e ${age} ago ${state} etcd 7 5a6b7c ${pod}`;
+    const exited = row('9 days', 'Exited');
+    assert.ok(!(await failsScript(row('3 days', 'Running'), exited)));
+    assert.ok(await failsScript(row('8 seconds', 'Running'), row('2 minutes', 'Exited')));
+    assert.ok(await failsScript(row('3 days', 'Running', 'etcd-cp2'), exited));
   });
 
   it('shows the last line before an ending, and not the stack of a panic', async () => {
@@ -139,6 +158,8 @@ describe('the diagnosis of what no rule knows', () => {
       [['10.0.0.3 etcd Failed ? 2m ago odd', '10.0.0.4 etcd Running OK 2h ago Health check successful'], /^talosctl /],
       [['[{"endpoint":"10.0.0.1:2379","health":true},{"endpoint":"10.0.0.2:2379","health":false}]'], /10\.0\.0\.2$/],
       [['Job for snap.a.daemon-etcd.service failed.'], /^journalctl -u snap\.a\.daemon-etcd /],
+      [['etcd-0 0/1 Pending 0 12m'], /--kube-context /],
+      [['etcd-0 0/1 ImagePullBackOff 0 12m'], /--kube-context /],
       [['pod/myetcd-0 0/1 Running 4 10m'], /--kube-context /],
       [['etcd-cp2 0/1 CrashLoopBackOff 7 12m', json('info', 'ready to serve client requests')], /--kube-context /],
       [['Name:  shop-etcd-0', '    State: Waiting', '      Reason:  CrashLoopBackOff'], /--kube-context /],

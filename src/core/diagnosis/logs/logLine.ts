@@ -308,8 +308,27 @@ export function withoutUsers(text: string): string {
 
 /** Removes the requests from a message. Those of the text format have keys, and a panic can print a value. */
 export function withoutRequests(text: string): string {
-  return text
+  const shortened = text
     .replace(/request ".*" with/, 'request ... with')
     .replace(/\b(value|password):\\*".*|(Value):(?<=\bKey:\S{1,300} Value:).*/, '$1$2:...')
     .replace(/\b((?:String|Binary)?Data):(?:\[|map\[).*|(Compare failed) ?:.*/, '$1$2:...');
+  return withoutStructs(shortened);
+}
+
+/** Go's `%+v` and `%#v` begin a struct like this. gRPC prints an address as `{Addr: "…"`. */
+const structStart = /\{[A-Za-z]\w{0,60}:(?! ")/;
+/** Members have no values, and a diagnosis reads them. */
+const membersStart =
+  /^\{(?:ClusterID:[\da-f]{1,16} Members:|ID:[\da-f]{1,16} RaftAttributes:|Name:\S{0,253} ClientURLs:)/;
+
+/** Any struct can hold a value, and a value can hold braces. So what follows is kept only after a last brace that closes them all. */
+function withoutStructs(text: string): string {
+  const start = text.search(structStart);
+  const dump = text.slice(start);
+  if (start < 0 || membersStart.test(dump)) {
+    return text;
+  }
+  const isClosed = dump.split('{').length === dump.split('}').length;
+  const rest = isClosed ? dump.slice(dump.lastIndexOf('}') + 1) : '';
+  return `${text.slice(0, start)}{...}${rest}`;
 }

@@ -148,7 +148,9 @@ export class LoggedErrors {
     if (message === this.harmlessWarning) {
       return false;
     }
-    const isError = finalLine.test(message) || errorWords.test(withoutRequests(message));
+    // The libraries of etcd, such as bbolt, have no fields, and append an error to their message.
+    const hasAppendedError = format === 'json' && message.includes(': ');
+    const isError = hasAppendedError || finalLine.test(message) || errorWords.test(withoutRequests(message));
     this.harmlessWarning = isError ? this.harmlessWarning : message;
     return isError;
   }

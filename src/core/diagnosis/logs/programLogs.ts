@@ -64,6 +64,11 @@ const unitHead = /^(?:\S{1,3} )?([\w@.-]{1,100}\.service)(?: - |$)/;
 /** The first line of `kubectl describe`. */
 const podHead = /^Name: +([\w.-]{1,253})$/;
 
+/** A row of `crictl ps -a`, which lists the newest first. Releases since 1.24 add the Pod. */
+const containerRow = /(\S{1,8} \w{1,8}) ago +(Running|Exited) +etcd +\d{1,9}(?: +\w{1,64} +(\S{1,253}))?/;
+/** The kubelet waits at most five minutes between restarts, so a container of this age is in no crash loop. */
+const settledAge = /^\d\d minutes| (?:hour|day|week|month|year)/;
+
 interface Program {
   readonly recorder: RunRecorder;
   isRelated: boolean;
@@ -79,6 +84,8 @@ export class ProgramLogs {
   private service = '';
   private unit = '';
   private pod = '';
+  /** The Pod of the last container of etcd that has been running for long; empty if its row names none. */
+  private settledPod: string | undefined;
   /** The last line in which a script of Bitnami says what it does next. */
   private announcement = '';
 
@@ -219,6 +226,9 @@ export class ProgramLogs {
     if (this.service === 'etcd' && /^HEALTH +Fail/.test(text)) {
       return { ...line, message: 'service is not healthy: etcd' };
     }
+    if (this.isReplacedContainer(text)) {
+      return { ...line, message: '' };
+    }
     this.pod = decoded(podHead.exec(text)?.[1] ?? this.pod);
     if (this.pod.includes('etcd') && /^Reason: +CrashLoopBackOff/.test(text)) {
       return { ...line, message: `${this.pod} 0/1 CrashLoopBackOff` };
@@ -230,6 +240,17 @@ export class ProgramLogs {
     this.announcement = text.includes('==> ') ? decoded(text) : this.announcement;
     const isAnswer = text.startsWith('Error: ') && this.announcement.includes('Updating member');
     return { ...line, message: isAnswer ? `${this.announcement} ${text}` : text };
+  }
+
+  /** Returns true for the row of a container that has exited, below that of a successor which has been running for long. */
+  private isReplacedContainer(text: string): boolean {
+    const [, age = '', state, pod = ''] = (text.includes(' etcd ') && containerRow.exec(text)) || [];
+    if (state === 'Running') {
+      this.settledPod = settledAge.test(age) ? decoded(pod) : undefined;
+    } else if (text.startsWith('CONTAINER ')) {
+      this.settledPod = undefined;
+    }
+    return state === 'Exited' && this.settledPod === decoded(pod);
   }
 
   private findProgram({ origin, program: wrapper, format }: LogLine): Program | undefined {

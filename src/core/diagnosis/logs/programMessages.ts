@@ -185,7 +185,7 @@ export const programMessages = {
   podFails: symptom(
     'kubelet',
     'container/sync_result.go; as kubectl get pods prints it',
-    /(?<![\w.-])(?![\w.-]{0,200}(?:operator|backup|defrag|snapshot|guard))([\w.-]{0,100}etcd(?:-[\w.-]{1,100})?) +(?:\d\/\d +(?:CrashLoopBackOff|Error|OOMKilled)|0\/\d +Running)/,
+    /(?<![\w.-])(?![\w.-]{0,200}(?:operator|backup|defrag|snapshot|guard))([\w.-]{0,100}etcd(?:-[\w.-]{1,100})?) +(?:\d\/\d +(?:CrashLoopBackOff|Error|OOMKilled)|0\/\d +(?:Running|Pending|ContainerCreating|Init:|[A-Za-z]{0,30}(?:Err|BackOff|Unknown)))/,
   ),
   containerExited: symptom('kubelet', 'as crictl ps -a prints it', /\bExited +etcd +\d/),
   dockerExited: symptom(

@@ -131,11 +131,15 @@ function* findAssignedSecrets(text: string): Generator<string, void, undefined> 
   }
 }
 
+/** A sentence continues like this after a flag: "--client-cert-auth is enabled". */
+const wordOfSentence = /^(?:is|are|was|and|or|must|requires)$/;
+
 function* findSeparatedSecrets(text: string): Generator<string, void, undefined> {
   for (const pattern of separated) {
     for (const [, name = '', value = ''] of findMatches(text, pattern)) {
       // `proxy_pass` of nginx is followed by a URL.
-      if (isSecretName(name) && !noValue.test(value) && !value.includes('://') && !refersToSecret(name, value)) {
+      const isValue = !noValue.test(value) && !wordOfSentence.test(value) && !value.includes('://');
+      if (isSecretName(name) && isValue && !refersToSecret(name, value)) {
         yield value;
       }
     }
