@@ -5,7 +5,6 @@ import arrowDown from '@vscode/codicons/src/icons/arrow-down.svg';
 import arrowLeft from '@vscode/codicons/src/icons/arrow-left.svg';
 import check from '@vscode/codicons/src/icons/check.svg';
 import chevronDown from '@vscode/codicons/src/icons/chevron-down.svg';
-import chevronRight from '@vscode/codicons/src/icons/chevron-right.svg';
 import circleLarge from '@vscode/codicons/src/icons/circle-large.svg';
 import clearAll from '@vscode/codicons/src/icons/clear-all.svg';
 import close from '@vscode/codicons/src/icons/close.svg';
@@ -37,7 +36,6 @@ import warning from '@vscode/codicons/src/icons/warning.svg';
 /** By what they mean here. Those of levels and roles differ in shape, not only in color. */
 export const icons = {
   back: arrowLeft,
-  below: chevronRight,
   good: pass,
   information: info,
   warning,

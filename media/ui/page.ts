@@ -43,7 +43,10 @@ export function openPage<C extends Contract, S>(options: PageOptions<C, S>): Pag
   let { layout, kept } = savedState(saved) && saved.page === page ? saved : {};
   const save = () => api.setState({ page, layout, kept });
   if (navigation) {
-    const bar = navigationBar(navigation, page, name => api.postMessage({ type: 'navigate', page: name }));
+    const bar = navigationBar(navigation, {
+      open: name => api.postMessage({ type: 'navigate', page: name }),
+      moveAside: () => api.postMessage({ type: 'moveAside' }),
+    });
     document.getElementById('root')?.prepend(bar);
   }
   const host = new HostClient<C>({

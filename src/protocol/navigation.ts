@@ -7,12 +7,12 @@ export interface PageLink {
 }
 
 export interface Navigation {
-  /** The name of the connection. */
-  readonly subject: string;
-  /** The page that the name of the connection links to. */
-  readonly home: string | undefined;
-  /** The pages of the same kind, including this one. */
-  readonly links: readonly PageLink[];
+  /** The same on all pages of a connection. */
+  readonly strip: readonly PageLink[];
+  /** The rare pages. */
+  readonly menu: readonly PageLink[];
+  /** The link that represents this page. */
+  readonly marked: string;
   readonly back: PageLink | undefined;
 }
 
@@ -23,3 +23,6 @@ export interface PagePlace {
 }
 
 export const navigateMessage = record({ type: oneOf('navigate'), page: text(100) });
+
+/** Moves the page to a separate tab beside this one. */
+export const moveAsideMessage = record({ type: oneOf('moveAside') });

@@ -31,7 +31,6 @@ import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChange
 export function accessPage(services: Services) {
   return capabilityPage(services, accessCapability, {
     icon: 'key',
-    tabTitle: name => l10n.t('Access: {0}', name),
     exported: { title: l10n.t('Export the Users and Roles'), suffix: 'access' },
     ask: () => ({}),
     act: async (button, { connectionId, result, rerun, show }) => {

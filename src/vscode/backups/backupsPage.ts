@@ -33,7 +33,6 @@ export function backupsPage(services: SnapshotServices): ReportKind<CheckedBacku
   return {
     title,
     icon: 'archive',
-    tabTitle: name => l10n.t('Backups: {0}', name),
     exported: { title, suffix: 'backups', formats: answer => answer.formats },
     closesWithConnection: true,
     view: ({ content }) => content.report,

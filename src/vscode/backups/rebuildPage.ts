@@ -76,7 +76,6 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown, Rebui
   return {
     title,
     icon: 'archive',
-    tabTitle: name => l10n.t('Rebuild: {0}', name),
     exported: { title: l10n.t('Export the Report'), suffix: 'rebuild', formats: ({ answer }) => answer.formats },
     view: ({ content }) => content.answer.report,
     run: async target => {

@@ -19,7 +19,6 @@ export function restoreGuidePage(services: SnapshotServices): ReportKind<AnswerO
   return {
     icon: 'archive',
     title: l10n.t('Restore Plan'),
-    tabTitle: name => l10n.t('Restore Plan: {0}', name),
     exported: { title: l10n.t('Export the Restore Plan'), suffix: 'restore' },
     view: ({ content }) => content.report,
     run: target => askAndPlan(services, target),

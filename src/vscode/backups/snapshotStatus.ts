@@ -31,7 +31,6 @@ export async function statusReportKind(
   return {
     icon: 'archive',
     title: snapshotStatusCapability.title,
-    tabTitle: name => l10n.t('Overview: {0}', name),
     exported: {
       title: l10n.t('Export the Snapshot Status'),
       suffix: 'status',

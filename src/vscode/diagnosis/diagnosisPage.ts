@@ -59,7 +59,6 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed, Diagnos
   return {
     title: diagnoseCapability.title,
     icon: 'pulse',
-    tabTitle: name => l10n.t('Diagnosis: {0}', name),
     exported: { title: l10n.t('Export the Report'), suffix: 'diagnosis', formats: ({ answer }) => answer.formats },
     view: ({ content, takenAt }) => ({ ...content.answer.report, takenAt }),
     run: async (target, selected) => {

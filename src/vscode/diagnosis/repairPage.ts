@@ -36,8 +36,8 @@ const { title } = repairCapability;
 
 export function createRepairTabs(services: Services): RepairTabs {
   return new ChangeTabs(services, 'repair', {
+    title,
     icon: 'pulse',
-    tabTitle: () => title,
     plan: (_id, request) => planRepair(services, request),
     // After a success, the same request would restore the backup again.
     requestAgain: async (_id, last) =>

@@ -33,7 +33,7 @@ const maxChanges = 5;
 /** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
 export class Overviews extends DisposableOwner {
   readonly tabs: ReportTabs<undefined, OverviewButton>;
-  /** The answers to Run Health Check. They share the tab of the Overview. */
+  /** The answers to Run Health Check. */
   readonly healthTabs: ReportTabs<undefined, OverviewButton>;
   private readonly live: LiveMembers;
   readonly health: Health;
@@ -60,7 +60,6 @@ export class Overviews extends DisposableOwner {
       new ReportTabs<undefined, OverviewButton>(services, 'health', {
         ...both,
         icon: 'home',
-        tabTitle: name => l10n.t('Overview: {0}', name),
         view: tab => overviewView(this.knowledgeOf(tab)),
         shown: connectionId => this.read(connectionId),
       }),
@@ -69,7 +68,6 @@ export class Overviews extends DisposableOwner {
       new ReportTabs<undefined, OverviewButton>(services, 'healthCheck', {
         ...both,
         icon: 'home',
-        tabTitle: name => l10n.t('Health: {0}', name),
         view: tab => this.healthView(tab),
         shown: connectionId => void this.health.glance(connectionId),
       }),

@@ -10,7 +10,6 @@ import { pickObject } from './pickObject';
 export function leftoversPage(services: Services) {
   return capabilityPage(services, leftoversCapability, {
     icon: 'trash',
-    tabTitle: name => l10n.t('Leftovers: {0}', name),
     progressTitle: name => l10n.t("Reading all objects of '{0}'", name),
     exported: { title: l10n.t('Export the Leftovers'), suffix: 'leftovers' },
     savedAs: 'leftovers',

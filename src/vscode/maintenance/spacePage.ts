@@ -24,7 +24,6 @@ export function spacePage(services: Services) {
   const last = new LRUCache<string, EarlierAnalysis>({ max: maxKept });
   return capabilityPage(services, spaceCapability, {
     icon: 'pie-chart',
-    tabTitle: name => l10n.t('Space: {0}', name),
     progressTitle,
     exported: { title: l10n.t('Export the Analysis'), suffix: 'space' },
     ask: ({ configuration }) => ({ delimiter: delimiterOf(configuration) }),

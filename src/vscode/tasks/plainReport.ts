@@ -2,16 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { type CapabilityName, capabilities } from '../../capabilities';
 import type { Capability } from '../../capabilities/capability';
 import { capabilityPage } from '../shared/panels/capabilityPage';
-import { isPageName, pageList } from '../shared/panels/pageList';
 import type { Services } from '../shared/services';
 
 /** Returns the tab of a capability that reads a keyspace or a cluster, and requires no input. */
 export async function plainReport(services: Services, name: CapabilityName) {
   const capability = (await capabilities[name]()) as Capability<'keyspace' | 'cluster'>;
-  const label = isPageName(name) ? pageList[name].label() : capability.title;
   return capabilityPage(services, capability, {
     icon: 'dashboard',
-    tabTitle: connection => `${label}: ${connection}`,
     exported: { title: l10n.t('Export the Report'), suffix: name },
     ask: () => ({}),
   });

@@ -38,7 +38,6 @@ export class Audits implements Disposable {
   ) {
     this.tabs = new ReportTabs<TabAudit, AuditButton>(services, 'encryptionAudit', {
       icon: 'shield',
-      tabTitle: name => l10n.t('Encryption: {0}', name),
       view: ({ name, content }) => content.view(name),
       rows: (query, { rows }) => rows.page(query),
       act: (button, { content }, _change, row) => this.act(button, content, row),

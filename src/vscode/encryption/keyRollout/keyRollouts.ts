@@ -54,7 +54,6 @@ export class KeyRollouts extends DisposableOwner {
     this.tabs = this.disposables.add(
       new ReportTabs<void, RolloutButton>(services, 'keyRollout', {
         icon: 'key',
-        tabTitle: name => l10n.t('Key Rollout: {0}', name),
         view: tab => this.viewOf(tab),
         act: (action, tab) => this.act(action, tab),
         restore: () => undefined,

@@ -18,6 +18,7 @@ import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { showErrorMessage } from '../../shared/dialogs/dialogs';
 import { documentName } from '../../shared/dialogs/inertText';
 import { showPreview } from '../../shared/dialogs/showPreview';
+import { pageTitle } from '../../shared/panels/pageList';
 import { Panel } from '../../shared/panels/panel';
 import type { Services } from '../../shared/services';
 import { dashboardIntervalSeconds, healthThresholds } from '../../shared/settings';
@@ -65,7 +66,7 @@ export class DashboardPanel implements Disposable {
       new Panel(services, {
         name: 'dashboard',
         connectionId,
-        title: l10n.t('Members: {0}', this.connectionName),
+        title: pageTitle('dashboard', this.connectionName),
         icon: 'dashboard',
         contract: dashboard,
         startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
@@ -234,7 +235,8 @@ export class DashboardPanel implements Disposable {
   }
 
   private runCommand(command: CommandId): void {
-    this.inBackground(vscode.commands.executeCommand(command, { connectionId: this.connectionId }));
+    const run = () => vscode.commands.executeCommand(command, { connectionId: this.connectionId });
+    this.inBackground(this.panel.tab.hosting(run));
   }
 
   private async copyMember(key: string): Promise<void> {

@@ -83,7 +83,6 @@ export function whatChangedPage(services: Services): TimelineKind {
   return {
     ...timelinePage(services),
     title,
-    tabTitle: name => l10n.t('What Changed: {0}', name),
     run: async target => {
       const connection = await chooseConnection(services, target, { title });
       if (!connection) {
@@ -111,7 +110,6 @@ export function whyPage(services: Services): TimelineKind {
   return {
     ...timelinePage(services),
     title: whyCapability.title,
-    tabTitle: name => l10n.t('Why Unhealthy: {0}', name),
     run: async given => {
       const target = givenTarget(given);
       const connection = await chooseConnection(services, target ?? given, { title: whyCapability.title });

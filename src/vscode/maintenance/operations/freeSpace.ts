@@ -25,7 +25,6 @@ export function createFreeSpaceTabs(services: Services): FreeSpaceTabs {
   const { connections } = services;
   return new ChangeTabs(services, 'freeSpace', {
     icon: 'archive',
-    tabTitle: name => l10n.t('Free Space: {0}', name),
     forgottenView: forgottenFreeSpaceView,
     plan: async (connectionId, input) => {
       const source = await connectedCluster(connections, connectionId);

@@ -27,7 +27,6 @@ export type MemberTabs = ChangeTabs<MemberChange, PlanProgress>;
 export function createMemberTabs(services: Services): MemberTabs {
   return new ChangeTabs(services, 'memberChange', {
     icon: 'server',
-    tabTitle: name => l10n.t('Change Members: {0}', name),
     forgottenView: forgottenMemberChangeView,
     plan: async (connectionId, request) => {
       const source = await connectedCluster(services.connections, connectionId);

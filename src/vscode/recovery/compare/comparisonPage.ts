@@ -39,7 +39,6 @@ export function comparisonPage(services: Services): ReportKind<ComparisonAnswer,
   return {
     icon: 'eye',
     title: diffCapability.title,
-    tabTitle: name => l10n.t('Between Two States: {0}', name),
     closesWithConnection: true,
     view: ({ content }) => content.report,
     run: async target => {

@@ -56,7 +56,6 @@ export function deletedPage(services: Services): ReportKind<Page, DeletedButton>
   return {
     icon: 'history',
     title,
-    tabTitle: name => l10n.t('Deleted: {0}', name),
     closesWithConnection: true,
     isOutdatedByWrites: true,
     view: ({ content }) => content.answer.report,

@@ -13,7 +13,7 @@ import type { Services } from '../services';
 import type { ReportKind } from './reportTabs';
 
 /** What a page adds to its capability. */
-interface CapabilityPage<Input, Result, Own extends Button> extends Pick<ReportKind<unknown>, 'icon' | 'tabTitle'> {
+interface CapabilityPage<Input, Result, Own extends Button> extends Pick<ReportKind<unknown>, 'icon'> {
   /** Returns the title of the progress for the name of a connection. */
   readonly progressTitle?: (name: string) => string;
   /** Asks for the input. Returns undefined if the user closes a question. */
@@ -68,7 +68,6 @@ export function capabilityPage<Input, Result, Own extends Button>(
   return {
     title,
     icon: page.icon,
-    tabTitle: page.tabTitle,
     view: ({ content, takenAt }) => ({ ...content.report, takenAt }),
     exported: { ...page.exported, formats: answer => answer.formats },
     run: async target => {

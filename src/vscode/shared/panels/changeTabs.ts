@@ -17,7 +17,7 @@ import { type ReportKind, ReportTabs } from './reportTabs';
 
 /** What distinguishes one kind of change from the others. The id of a tab is that of its connection, if it has one. */
 export interface ChangeKind<Request, Progress, Own extends Button = never>
-  extends Pick<ReportKind<unknown>, 'icon' | 'tabTitle'> {
+  extends Pick<ReportKind<unknown>, 'icon' | 'title'> {
   /** Runs the capability for what the user has entered. */
   readonly plan: (id: string, request: Request) => Promise<ChangePlan<Progress, Own>>;
   /**
@@ -63,7 +63,7 @@ export class ChangeTabs<Request, Progress, Own extends Button = never> implement
   ) {
     this.tabs = new ReportTabs(services, panel, {
       icon: kind.icon,
-      tabTitle: kind.tabTitle,
+      title: kind.title,
       lostView: kind.forgottenView,
       exported: { title: l10n.t('Export the Log'), suffix: panel },
       view: ({ content }) => content.change.view(content.run),

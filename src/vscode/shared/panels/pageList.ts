@@ -1,4 +1,4 @@
-/** The pages about a connection, and the kinds of tab that they share. */
+/** The pages about a connection, which share one tab. */
 import * as l10n from '@vscode/l10n';
 import type { CapabilityName } from '../../../capabilities';
 import type { CommandName } from '../../../manifest/commands';
@@ -8,9 +8,9 @@ import { shortened } from '../../../report/messageText';
 import { type Connection, isKine } from '../connections/connection';
 
 export interface PageEntry {
-  /** The pages of one kind share a tab for each connection. */
-  readonly kind: 'overview' | 'members' | 'space' | 'encryption' | 'upgrades' | 'recover' | 'watch';
-  /** The text of its link. */
+  /** Where its link is. The filters of `history` lead to each other, and share the link History. */
+  readonly place: 'strip' | 'menu' | 'history';
+  /** The text of its link, and the title of the tab while it is shown. */
   readonly label: () => string;
   /** The command that opens the page. A page without one has a link only while it is open. */
   readonly command?: CommandName;
@@ -21,38 +21,38 @@ export interface PageEntry {
 const isEtcd = (connection: Connection) => isCluster(connection) && !isKine(connection);
 const isSnapshot = (connection: Connection) => sourceKind(connection) === 'snapshot';
 
-/** The pages, in the order of their links. The breadcrumb leads to the first one that applies. */
+const history = () => l10n.t('History');
+
+/** The pages, in the order of their links. */
 const pages = {
-  health: { kind: 'overview', label: () => l10n.t('Overview'), command: 'showOverview', applies: isCluster },
-  healthCheck: { kind: 'overview', label: () => l10n.t('Health'), command: 'runHealthCheck', applies: isCluster },
+  health: { place: 'strip', label: () => l10n.t('Overview'), command: 'showOverview', applies: isCluster },
   snapshotStatus: {
-    kind: 'overview',
+    place: 'strip',
     label: () => l10n.t('Overview'),
     command: 'showSnapshotStatus',
     applies: isSnapshot,
   },
-  dashboard: { kind: 'members', label: () => l10n.t('Members'), command: 'showDashboard', applies: isEtcd },
-  load: { kind: 'members', label: () => l10n.t('Load'), command: 'measureLoad', applies: isEtcd },
-  memberChange: { kind: 'members', label: () => l10n.t('Change Members') },
-  access: { kind: 'members', label: () => l10n.t('Access'), command: 'showAccess', applies: isEtcd },
-  space: { kind: 'space', label: () => l10n.t('Space'), command: 'analyzeSpace' },
-  freeSpace: { kind: 'space', label: () => l10n.t('Free Space'), command: 'freeSpace', applies: isEtcd },
-  encryptionAudit: { kind: 'encryption', label: () => l10n.t('Encryption'), command: 'auditEncryption' },
-  keyRollout: {
-    kind: 'encryption',
-    label: () => l10n.t('Key Rollout'),
-    command: 'rotateEncryptionKey',
-    applies: isEtcd,
-  },
-  kubernetesUpgrade: { kind: 'upgrades', label: () => l10n.t('Kubernetes Upgrade'), command: 'checkKubernetesUpgrade' },
-  etcdUpgrade: { kind: 'upgrades', label: () => l10n.t('etcd Upgrade'), command: 'checkEtcdUpgrade', applies: isEtcd },
-  leftovers: { kind: 'upgrades', label: () => l10n.t('Leftovers'), command: 'findLeftovers' },
-  deleted: { kind: 'recover', label: () => l10n.t('Deleted'), command: 'showDeletedKeys' },
-  backups: { kind: 'recover', label: () => l10n.t('Backups'), command: 'checkBackups', applies: isCluster },
-  restorePlan: { kind: 'recover', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
-  timeline: { kind: 'watch', label: () => l10n.t('What Changed'), command: 'whatChanged' },
-  comparison: { kind: 'watch', label: () => l10n.t('Between Two States'), command: 'compareWith' },
-  why: { kind: 'watch', label: () => l10n.t('Why Unhealthy') },
+  dashboard: { place: 'strip', label: () => l10n.t('Members'), command: 'showDashboard', applies: isEtcd },
+  healthCheck: { place: 'strip', label: () => l10n.t('Health'), command: 'runHealthCheck', applies: isCluster },
+  encryptionAudit: { place: 'strip', label: () => l10n.t('Encryption'), command: 'auditEncryption' },
+  timeline: { place: 'strip', label: history, command: 'showHistory' },
+  revisions: { place: 'history', label: history },
+  deleted: { place: 'history', label: history },
+  space: { place: 'strip', label: () => l10n.t('Space'), command: 'analyzeSpace' },
+  backups: { place: 'strip', label: () => l10n.t('Backups'), command: 'checkBackups', applies: isCluster },
+  restorePlan: { place: 'strip', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
+  diagnose: { place: 'menu', label: () => l10n.t('Diagnosis'), command: 'diagnose', applies: isCluster },
+  why: { place: 'menu', label: () => l10n.t('Why Unhealthy') },
+  load: { place: 'menu', label: () => l10n.t('Load'), command: 'measureLoad', applies: isEtcd },
+  memberChange: { place: 'menu', label: () => l10n.t('Change Members') },
+  access: { place: 'menu', label: () => l10n.t('Access'), command: 'showAccess', applies: isEtcd },
+  freeSpace: { place: 'menu', label: () => l10n.t('Free Space'), command: 'freeSpace', applies: isEtcd },
+  leftovers: { place: 'menu', label: () => l10n.t('Leftovers'), command: 'findLeftovers' },
+  keyRollout: { place: 'menu', label: () => l10n.t('Key Rollout'), command: 'rotateEncryptionKey', applies: isEtcd },
+  kubernetesUpgrade: { place: 'menu', label: () => l10n.t('Kubernetes Upgrade'), command: 'checkKubernetesUpgrade' },
+  etcdUpgrade: { place: 'menu', label: () => l10n.t('etcd Upgrade'), command: 'checkEtcdUpgrade', applies: isEtcd },
+  comparison: { place: 'menu', label: () => l10n.t('Comparison'), command: 'compareWith' },
+  'snapshot rebuild': { place: 'menu', label: () => l10n.t('Rebuild') },
 } satisfies Record<string, PageEntry>;
 
 export type PageName = keyof typeof pages;
@@ -63,9 +63,23 @@ export function isPageName(name: string): name is PageName {
   return Object.hasOwn(pages, name);
 }
 
+/** Returns the title of a tab that shows a page. @param subject The name of its connection. */
+export function pageTitle(page: PageName, subject: string): string {
+  return `${pageList[page].label()}: ${shortened(subject)}`;
+}
+
+/** Returns the pages in a place that a connection can open, or has open. */
+export function listPages(place: PageEntry['place'], connection: Connection, open: readonly string[] = []): PageName[] {
+  return (Object.keys(pages) as PageName[]).filter(name => {
+    const { command, applies = () => true } = pageList[name];
+    const isOffered = open.includes(name) || (command !== undefined && applies(connection));
+    return pageList[name].place === place && isOffered;
+  });
+}
+
 /**
  * Returns the links at the top of a page.
- * @param open The pages that its tab has.
+ * @param open The pages of the connection that are open.
  * @param back The page that the tab showed before.
  */
 export function navigationOf(
@@ -74,15 +88,11 @@ export function navigationOf(
   open: readonly string[],
   back: PageName | undefined,
 ): Navigation {
-  const names = (Object.keys(pages) as PageName[]).filter(name => {
-    const { command, applies = () => true } = pageList[name];
-    return open.includes(name) || (command !== undefined && applies(connection));
-  });
   const link = (name: PageName) => ({ page: name, label: pageList[name].label() });
   return {
-    subject: shortened(connection.configuration.name),
-    home: names.find(name => pageList[name].kind === 'overview'),
-    links: names.filter(name => pageList[name].kind === pageList[page].kind).map(link),
+    strip: listPages('strip', connection).map(link),
+    menu: listPages('menu', connection, open).map(link),
+    marked: pageList[page].place === 'history' ? 'timeline' : page,
     back: back && link(back),
   };
 }

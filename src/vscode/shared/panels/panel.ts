@@ -51,7 +51,7 @@ export class Panel<C extends Contract> implements Disposable, TabPage {
   private readonly visibility = this.disposables.add(new Emitter<boolean>());
   private wasVisible = true;
 
-  readonly tab: Tab;
+  private ownTab: Tab;
   readonly onDidDispose = this.disposed.event;
   /** Fires when the page becomes visible or hidden. A hidden page no longer exists, so messages to it are lost. */
   readonly onDidChangeVisibility = this.visibility.event;
@@ -60,9 +60,13 @@ export class Panel<C extends Contract> implements Disposable, TabPage {
     private readonly services: Services,
     private readonly options: PanelOptions<C>,
   ) {
-    this.tab = Tab.for(services, options, options.restoredTab);
+    this.ownTab = Tab.for(services, options, options.restoredTab);
     this.peer = this.disposables.add(this.createPeer());
     this.tab.show(this);
+  }
+
+  get tab(): Tab {
+    return this.ownTab;
   }
 
   get name(): PanelName {
@@ -81,6 +85,13 @@ export class Panel<C extends Contract> implements Disposable, TabPage {
   reveal(): void {
     this.tab.show(this);
     this.tab.webviewPanel.reveal();
+  }
+
+  moveTo(tab: Tab): void {
+    // Its tab no longer shows it, so this ends all requests of its page.
+    this.updateVisibility();
+    this.ownTab = tab;
+    tab.show(this);
   }
 
   draw(place: PagePlace): void {
@@ -136,13 +147,15 @@ export class Panel<C extends Contract> implements Disposable, TabPage {
   }
 
   private createPeer(): Peer<C['toPanel'], C['toHost']> {
-    const { webview } = this.tab.webviewPanel;
     const { contract, handlers, name } = this.options;
     const { log } = this.services;
     return new Peer<C['toPanel'], C['toHost']>({
       port: {
         // VS Code drops messages to a hidden page. The next page receives the complete state.
-        post: message => void webview.postMessage(message).then(undefined, error => log.error(`${name}: post`, error)),
+        post: message => {
+          const { webview } = this.tab.webviewPanel;
+          webview.postMessage(message).then(undefined, error => log.error(`${name}: post`, error));
+        },
         onMessage: this.messages.event,
       },
       sends: contract.toPanel,

@@ -27,7 +27,7 @@ import { showError } from '../commandRegistry';
 import { saveReport } from '../dialogs/saveReport';
 import type { Services } from '../services';
 import { OfferedButtons } from './offeredButtons';
-import { isPageName, type PanelName, pageList } from './pageList';
+import { isPageName, type PanelName, pageTitle } from './pageList';
 import { Panel, type PanelOptions } from './panel';
 import { runTask } from './runTask';
 
@@ -42,9 +42,8 @@ export interface ReportTab<T> {
 
 /** What distinguishes one kind of report from the others. `Own` is the union of the buttons that only it has. */
 export interface ReportKind<T, Own extends Button = never> {
-  /** The title of the report, for a tab of an earlier window if there is no `restore`. */
-  readonly title?: string;
-  readonly tabTitle: (name: string) => string;
+  /** The title of the report, for a tab of an earlier window if there is no `restore`, and for one that pageList.ts lacks. */
+  readonly title?: string | undefined;
   /** The name of one of VS Code's icons that scripts/build.mjs writes for tabs. */
   readonly icon: string;
   readonly view: (tab: ReportTab<T>) => ReportView<Own>;
@@ -63,7 +62,7 @@ export interface ReportKind<T, Own extends Button = never> {
   };
   /**
    * Runs the buttons that only this report has, and `again` and `export` if there is no `run` or `exported`. `change` replaces what the tab shows; `row` is the
-   * id of a row of its list. In a page of the kind `overview`, the pages that it opens appear in the same tab.
+   * id of a row of its list. The pages that it opens appear in the same tab.
    */
   readonly act?: (button: Own, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
   /** Returns rows of the report's list. */
@@ -114,7 +113,7 @@ interface ShownView<Own extends Button> {
   readonly buttons: OfferedButtons<Own>;
 }
 
-/** The reports of one kind, one page per connection. Which pages share a tab is in pageList.ts. */
+/** The reports of one kind, one page per connection. The pages of pageList.ts share a tab. */
 export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<ReadonlySet<string>>());
   private readonly open = new Map<string, OpenTab<T, Own>>();
@@ -235,7 +234,7 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
       name: this.panel,
       connectionId,
       page: 'report',
-      title: kind.tabTitle(shortened(name)),
+      title: this.titleOfTab(name),
       icon: kind.icon,
       contract: report,
       startData: { language: textLanguage, translations: vscode.l10n.bundle } satisfies StartData,
@@ -272,6 +271,10 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     announce();
   }
 
+  private titleOfTab(name: string): string {
+    return isPageName(this.panel) ? pageTitle(this.panel, name) : `${this.kind.title}: ${shortened(name)}`;
+  }
+
   private change(entry: OpenTab<T, Own>, tab: ReportTab<T>): void {
     entry.tab = tab;
     this.update(tab.connectionId);
@@ -292,7 +295,7 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
 
   private viewOf({ tab, failure: reason, writtenAt = 0 }: OpenTab<T, Own>): ReportView<Own> {
     if (!hasContent(tab)) {
-      return this.kind.lostView?.(tab.name) ?? lostView(this.kind.title ?? this.kind.tabTitle(tab.name), tab.name);
+      return this.kind.lostView?.(tab.name) ?? lostView(this.kind.title ?? this.titleOfTab(tab.name), tab.name);
     }
     const view = this.kind.view(tab);
     if (reason === undefined) {
@@ -349,11 +352,7 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
       isTaskButton(button)
         ? runTask(this.services.connections, button, tab.connectionId)
         : act?.(button as Own, tab, content => this.change(entry, { ...tab, content }), row);
-    if (isPageName(this.panel) && pageList[this.panel].kind === 'overview') {
-      await panel.tab.hosting(work);
-    } else {
-      await work();
-    }
+    await panel.tab.hosting(work);
   }
 
   /** Runs the command again. If that fails, the tab must not look current. */

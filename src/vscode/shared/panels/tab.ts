@@ -2,19 +2,17 @@
  * An editor tab about one connection. It shows one page at a time (a `Panel`), and keeps the others until it is closed:
  * they continue to work, as they do in a hidden tab.
  *
- * A page that is open stays in its tab. A new page goes to the first of these:
- * 1. the tab of its connection that has a page of the same kind (pageList.ts),
- * 2. the tab that has asked for it, with {@link Tab.open} or {@link Tab.hosting},
- * 3. a new tab.
+ * A connection has one such tab for all pages of pageList.ts, until the user moves a page to the side. A page that is open stays in its
+ * tab. A new page goes to the tab that has asked for it, otherwise to the oldest one.
  */
 import * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/isRecord';
 import { commands } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
-import { navigateMessage, type PagePlace } from '../../../protocol/navigation';
+import { moveAsideMessage, navigateMessage, type PagePlace } from '../../../protocol/navigation';
 import type { Services } from '../services';
 import { openTabs } from './openTabs';
-import { isPageName, navigationOf, type PanelName, pageList } from './pageList';
+import { isPageName, listPages, navigationOf, type PanelName, pageList, pageTitle } from './pageList';
 
 /** What a tab needs of its pages. */
 export interface TabPage {
@@ -24,6 +22,8 @@ export interface TabPage {
   receive(message: unknown): void;
   /** Called when its visibility may have changed. */
   updateVisibility(): void;
+  /** Called after its tab has given it up. */
+  moveTo(tab: Tab): void;
   dispose(): void;
 }
 
@@ -63,29 +63,25 @@ export class Tab {
     if (restored) {
       return new Tab(services, connectionId, restored);
     }
-    const tabs = isPageName(name) ? tabsOf(connectionId) : [];
-    const shared =
-      tabs.find(({ pages }) => pages.some(page => kindOf(page.name) === kindOf(name))) ??
-      tabs.find(tab => tab.invitations > 0);
-    shared?.webviewPanel.reveal();
-    const type = panels[name === 'secretData' || name === 'table' || name === 'watch' ? name : 'pages'];
-    if (isPageName(name) && ![...openTabs].some(tab => tab.webviewPanel.title === title)) {
-      // After a reload, VS Code hands a tab over only when it is first shown, and an extension cannot show it.
-      const isWaiting = ({ input, label, isActive }: vscode.Tab) =>
-        input instanceof vscode.TabInputWebview && input.viewType.endsWith(type) && label === title && !isActive;
-      void vscode.window.tabGroups.close(
-        vscode.window.tabGroups.all.flatMap(group => group.tabs.filter(isWaiting)),
-        true,
-      );
+    const connection = isPageName(name) ? services.connections.find(connectionId) : undefined;
+    const tabs = connection ? tabsOf(connectionId) : [];
+    const shared = tabs.find(tab => tab.invitations > 0) ?? tabs[0];
+    if (shared) {
+      shared.webviewPanel.reveal();
+      return shared;
     }
-    const create = () =>
-      vscode.window.createWebviewPanel(
-        type,
-        title,
-        { viewColumn: vscode.ViewColumn.Active, preserveFocus },
-        { enableScripts: true, localResourceRoots: [mediaFolder(services)], enableFindWidget: true },
-      );
-    return shared ?? new Tab(services, connectionId, create());
+    if (connection) {
+      const titles = listPages('strip', connection).map(page => pageTitle(page, connection.configuration.name));
+      closeUnrestoredTabs([title, ...titles]);
+    }
+    const type = panels[name === 'secretData' || name === 'table' || name === 'watch' ? name : 'pages'];
+    const place = { viewColumn: vscode.ViewColumn.Active, preserveFocus };
+    return new Tab(services, connectionId, createWebviewPanel(services, type, title, place));
+  }
+
+  /** False for a watch, a table and other panels that keep a tab to themselves. */
+  get hasStrip(): boolean {
+    return isPageName(this.current?.name ?? '');
   }
 
   get current(): TabPage | undefined {
@@ -139,6 +135,27 @@ export class Tab {
     }
   }
 
+  /** Moves the current page to a new tab beside this one, which then shows the page before it, or the first one of the strip. */
+  private async moveAside(): Promise<void> {
+    const { services, connectionId, current: page } = this;
+    const connection = services.connections.find(connectionId);
+    const [first] = connection ? listPages('strip', connection) : [];
+    if (!page || !first) {
+      return;
+    }
+    const { title } = this.webviewPanel;
+    if (this.pages.length === 1 && page.name !== first && tabsOf(connectionId).length === 1) {
+      await this.open(first);
+    }
+    if (!this.pages.includes(page)) {
+      return;
+    }
+    const place = { viewColumn: vscode.ViewColumn.Beside };
+    const aside = new Tab(services, connectionId, createWebviewPanel(services, panels.pages, title, place));
+    this.remove(page);
+    page.moveTo(aside);
+  }
+
   /** Runs something, usually a command. The pages that it opens about the same connection appear in this tab. */
   async hosting(work: () => unknown): Promise<void> {
     this.invitations++;
@@ -153,7 +170,7 @@ export class Tab {
     const { name } = page;
     const connection = isPageName(name) && this.services.connections.find(this.connectionId);
     const back = this.trail.at(-2)?.name ?? '';
-    const open = this.pages.map(each => each.name);
+    const open = tabsOf(this.connectionId).flatMap(tab => tab.pages.map(each => each.name));
     page.draw({
       page: name,
       ...(connection && { navigation: navigationOf(name, connection, open, isPageName(back) ? back : undefined) }),
@@ -166,10 +183,13 @@ export class Tab {
     if (this.isSwitching) {
       return;
     }
-    if (!navigateMessage(message)) {
+    const logFailure = (error: unknown) => this.services.log.error('Opening a page', error);
+    if (this.hasStrip && navigateMessage(message)) {
+      this.open(message.page).catch(logFailure);
+    } else if (this.hasStrip && moveAsideMessage(message)) {
+      this.moveAside().catch(logFailure);
+    } else {
       this.current?.receive(message);
-    } else if (kindOf(this.current?.name)) {
-      this.open(message.page).catch((error: unknown) => this.services.log.error('Opening a page', error));
     }
   }
 
@@ -187,10 +207,33 @@ export function mediaFolder({ extensionUri }: Services): vscode.Uri {
   return vscode.Uri.joinPath(extensionUri, 'dist', 'media');
 }
 
-function tabsOf(connectionId: string): readonly Tab[] {
-  return [...openTabs].filter(tab => tab instanceof Tab).filter(tab => tab.connectionId === connectionId);
+function createWebviewPanel(
+  services: Services,
+  type: string,
+  title: string,
+  place: { readonly viewColumn: vscode.ViewColumn; readonly preserveFocus?: boolean },
+): vscode.WebviewPanel {
+  const options = { enableScripts: true, localResourceRoots: [mediaFolder(services)], enableFindWidget: true };
+  return vscode.window.createWebviewPanel(type, title, place, options);
 }
 
-function kindOf(name = ''): string | undefined {
-  return isPageName(name) ? pageList[name].kind : undefined;
+/** Returns the tabs with the strip of a connection, the oldest first. */
+function tabsOf(connectionId: string): readonly Tab[] {
+  return [...openTabs]
+    .filter(tab => tab instanceof Tab)
+    .filter(tab => tab.connectionId === connectionId && tab.hasStrip);
+}
+
+/** After a reload, VS Code hands a tab over only when it is first shown, and an extension cannot show it. */
+function closeUnrestoredTabs(titles: readonly string[]): void {
+  // Two connections can have the same name.
+  const restored = [...openTabs].map(tab => tab.webviewPanel.title);
+  const isWaiting = ({ input, label, isActive }: vscode.Tab) =>
+    input instanceof vscode.TabInputWebview &&
+    input.viewType.endsWith(panels.pages) &&
+    titles.includes(label) &&
+    !restored.includes(label) &&
+    !isActive;
+  const waiting = vscode.window.tabGroups.all.flatMap(group => group.tabs.filter(isWaiting));
+  void vscode.window.tabGroups.close(waiting, true);
 }
