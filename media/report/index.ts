@@ -22,7 +22,7 @@ import { openPage } from '../ui/page';
 import { actionLine, commandLines, folded, heading, proseNodes, section, verdictCard } from '../ui/reportParts';
 import { drawLanes } from './lanes';
 import { drawList, type LongList, listLayout } from './longList';
-import { DrawnParts, drawFinder, drawLines, drawTasks, drawTiles, plainButton } from './overviewParts';
+import { DrawnParts, drawLines, drawScope, drawTasks, drawTiles, plainButton } from './overviewParts';
 import { drawShares } from './shares';
 import { drawStages } from './stages';
 import { Treemap } from './treemap';
@@ -65,13 +65,13 @@ function show(view: AnyReport): void {
     shownHeading = headingNow;
     header.replaceChildren(...heading({ title, facts, takenAt, buttons: actions.map(actionButton) }));
   }
-  const { finder } = view;
+  const { finder, filters } = view;
   keepChildren(content, [
-    ...(finder ? [drawn.of(['finder', finder], () => drawFinder(finder, act))] : []),
-    ...(notice ? [element('div', { class: 'notice' }, icon(icons.information), paragraph(notice))] : []),
+    ...(finder || filters ? [drawn.of([finder, filters], () => drawScope(view, act))] : []),
     ...(stages ? [drawStages(stages)] : []),
     progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
     ...(view.secondVerdict && !progress ? [drawSecondVerdict(view.secondVerdict)] : []),
+    ...(notice ? [element('div', { class: 'notice' }, icon(icons.information), paragraph(notice))] : []),
     ...sections.map(keptSection),
   ]);
   drawn.finish();
@@ -107,7 +107,11 @@ function keptSection(view: ReportSection<Button>): HTMLElement {
   });
 }
 
-function actionButton({ id, isRefresh, ...rest }: ReportAction<Button>): HTMLElement {
+function actionButton(action: ReportAction<Button>): HTMLElement {
+  const { id, isRefresh, isLink, ...rest } = action;
+  if (isLink) {
+    return plainButton('link', action, act);
+  }
   const options = { ...rest, onClick: () => act(id) };
   return isRefresh ? iconButton({ ...options, icon: icons.refresh }) : button(options);
 }
@@ -295,7 +299,7 @@ function drawItems(items: readonly Prose[], actions: ReportFinding<Button>['item
 
 /** Returns a table that scrolls if it is too wide. The keyboard has to reach it for that. */
 function drawTable(
-  { head, rows, numbers = [], rowActions = [], rowLinks = [], actionText }: ReportTable<Button>,
+  { head, rows, numbers = [], rowActions = [], rowLinks = [], rowButtons, actionText }: ReportTable<Button>,
   title: string,
 ): HTMLElement {
   const cell = (name: 'th' | 'td', scope: 'row' | 'col' | undefined) => (prose: Prose, column: number) =>
@@ -324,13 +328,25 @@ function drawTable(
         open.setAttribute('aria-label', label);
         return element('td', {}, open);
       }),
+      rowButtons && drawRowButtons(rowButtons[row] ?? [], name),
     ),
   );
-  const headRow = head && element('tr', {}, ...head.map(cell('th', 'col')), rowActions.length > 0 && element('td'));
+  const hasButtons = rowActions.length > 0 || rowButtons !== undefined;
+  const headRow = head && element('tr', {}, ...head.map(cell('th', 'col')), hasButtons && element('td'));
   return element(
     'div',
     { class: 'figures', role: 'region', attributes: { tabindex: 0, 'aria-label': title } },
     element('table', {}, headRow && element('thead', {}, headRow), element('tbody', {}, ...body)),
+  );
+}
+
+function drawRowButtons(actions: readonly ReportAction<Button>[], rowName: Prose): HTMLElement {
+  const name = element('span', {}, ...proseNodes(rowName)).textContent;
+  const links = actions.map(action => plainButton('link', action, act));
+  return element(
+    'td',
+    {},
+    element('div', { class: 'row-links', role: 'group', attributes: { 'aria-label': name } }, ...links),
   );
 }
 

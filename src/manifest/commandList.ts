@@ -8,7 +8,6 @@ import {
   editorTab,
   editorTitle,
   explorer,
-  history,
   inAdvanced,
   inCheck,
   inConnection,
@@ -35,6 +34,7 @@ const hasKubernetes = not(context.onlyPlainKeyspaces);
 const isByNamespace = 'config.etcdscope.keyspace.byNamespace';
 const isKeyDocument = 'resourceScheme == etcd';
 const isOfCluster = not('resource =~ /^etcd:\\/\\/snapshot-[0-9a-f]{16}\\//');
+const isEarlierRevision = 'resource =~ /\\?revision/';
 const isOnDisk = 'resourceScheme =~ /^(file|vscode-remote)$/';
 
 /** For a command that rarely makes sense with an object of Kubernetes. */
@@ -257,7 +257,7 @@ export const commandList = {
       watchedEvent('9_delete@1', 'watchIsWritable'),
       search.row('9_delete@1', is('key'), one),
       keyspace.row('9_delete@1', is('key'), is('writable'), one),
-      editorTitle('9_delete@1', isKeyDocument, isOfCluster, '!(resource =~ /\\?revision/)'),
+      editorTitle('9_delete@1', isKeyDocument, isOfCluster, not(isEarlierRevision)),
     ],
   },
   deletePrefix: {
@@ -285,7 +285,6 @@ export const commandList = {
     palette: [isKeyDocument],
     menus: [
       keyspace.row('1_open@2', is('key'), one),
-      history.row('1_open@4', is('put')),
       editorTitle('1_open@2', isKeyDocument),
       editorTab('2_files@2', isKeyDocument),
     ],
@@ -329,11 +328,7 @@ export const commandList = {
     title: 'Show Raw Bytes at Rest',
     icon: 'file-binary',
     palette: [isKeyDocument, hasKubernetes],
-    menus: [
-      keyspace.row('1_open@8', is('key'), notPlain, one),
-      history.row('1_open@8', is('put')),
-      editorTitle('1_open@8', isKeyDocument, hasKubernetes),
-    ],
+    menus: [keyspace.row('1_open@8', is('key'), notPlain, one), editorTitle('1_open@8', isKeyDocument, hasKubernetes)],
   },
   createEncryptionConfiguration: { title: 'Create EncryptionConfiguration…', icon: 'key', palette: [hasKubernetes] },
   rotateEncryptionKey: {
@@ -424,7 +419,6 @@ export const commandList = {
       editorTitle('1_open@9', isKeyDocument, isOfCluster),
     ],
   },
-  whatChanged: { title: 'What Changed…' },
   whyUnhealthy: {
     title: 'Why Is This Unhealthy?',
     palette: [hasConnections, hasKubernetes],
@@ -493,7 +487,7 @@ export const commandList = {
   restoreRevision: {
     title: 'Restore This Revision…',
     palette: [isKeyDocument],
-    menus: [history.row('3_restore@1', is('put'))],
+    menus: [editorTitle('2_past@2', isKeyDocument, isEarlierRevision)],
   },
   showDashboard: {
     title: 'Show Members',
@@ -530,10 +524,6 @@ export const commandList = {
     palette: false,
     menus: [keyspace.row('3_edit@2', is('key', 'prefix'), is('former'))],
   },
-  showDeletedKeys: {
-    title: 'Show Deleted',
-    menus: [keyspace.row('2_open@6', is('connection')), inSearch('2_deleted@1', is('prefix'), one)],
-  },
   planRestore: { title: 'Restore Plan…', menus: [keyspace.row('4_audit@3', is('connection snapshot'))] },
   rebuildSnapshot: { title: 'Rebuild Snapshot…', menus: [keyspace.row('4_audit@5', is('connection snapshot'))] },
   startLocalMember: {
@@ -560,40 +550,33 @@ export const commandList = {
   },
   editPeerUrls: { title: 'Edit Peer URLs…', palette: [hasConnections], menus: [member('2_member@2')] },
   showHistory: {
-    title: 'Show History…',
+    title: 'History…',
     icon: 'history',
     menus: [
       watchedEvent('1_open@3'),
-      keyspace.row('1_open@5', is('key', 'gone'), one),
+      keyspace.row('1_open@5', is('key', 'gone', 'prefix'), one),
+      keyspace.row('2_open@6', is('connection')),
       editorTitle('1_open@5', isKeyDocument),
       editorTab('2_files@3', isKeyDocument),
     ],
   },
+  // History… leads to the next four.
+  whatChanged: { title: 'History of All Keys', palette: false },
+  showKeyHistory: { title: 'History of a Key…', palette: false },
+  showDeletedKeys: { title: 'History of Deleted Keys', palette: false },
+  browseAtRevision: { title: 'Browse at Revision…', palette: false },
   showBlame: { title: 'Show Blame', palette: [isKeyDocument], menus: [editorTitle('1_open@5', isKeyDocument)] },
-  refreshHistory: { title: 'Refresh', icon: 'refresh', palette: false, menus: [history.title('navigation@1')] },
-  closeHistory: { title: 'Close', icon: 'close', palette: false, menus: [history.title('navigation@2')] },
-  openRevision: {
-    title: 'Open This Revision',
-    icon: 'go-to-file',
-    palette: false,
-    menus: [history.row('inline@1', is('revision')), history.row('1_open@1', is('revision'))],
-  },
   compareWithPrevious: {
     title: 'Compare with Previous',
     icon: 'diff',
     palette: false,
-    menus: [watchedEvent('2_compare@1'), history.row('1_open@2', is('comparable'))],
+    menus: [watchedEvent('2_compare@1')],
   },
   compareWithCurrent: {
     title: 'Compare with Current',
     icon: 'diff',
     palette: false,
-    menus: [watchedEvent('2_compare@2'), history.row('1_open@3', is('put'))],
-  },
-  browseAtRevision: {
-    title: 'Browse at Revision…',
-    icon: 'history',
-    menus: [inSearch('2_past@1', is('connected')), history.row('2_browse@1', is('revision'))],
+    menus: [watchedEvent('2_compare@2'), editorTitle('2_past@1', isKeyDocument, isEarlierRevision)],
   },
   browseNow: {
     title: 'Back to Current Revision',

@@ -30,7 +30,6 @@ export const agentTools = ['connections', 'read', 'find', 'changes', 'check', 'p
 
 export const views = {
   keyspace: 'etcdscope.keyspace',
-  history: 'etcdscope.history',
   search: 'etcdscope.search',
   replacements: 'etcdscope.replacements',
 } as const;
@@ -55,8 +54,6 @@ export const contextKeys = {
   isBrowsingRevision: 'etcdscope.isBrowsingRevision',
   /** Set if there are connections, and it is certain that none of them contains Kubernetes data. */
   onlyPlainKeyspaces: 'etcdscope.onlyPlainKeyspaces',
-  /** Set if the view for the history of a key has something to show. */
-  hasHistory: 'etcdscope.hasHistory',
   /** URIs of the open documents whose objects have managedFields, and of those that show a Secret. */
   managedDocuments: 'etcdscope.managedDocuments',
   secretDocuments: 'etcdscope.secretDocuments',

@@ -28,7 +28,6 @@ export interface MenuPlace {
 /** Words in the `contextValue` of a row. */
 type RowToken =
   | 'changed'
-  | 'comparable'
   | 'connected'
   | 'connecting'
   | 'connection live connected'
@@ -50,8 +49,6 @@ type RowToken =
   | 'past'
   | 'plain'
   | 'prefix'
-  | 'put'
-  | 'revision'
   | 'snapshot'
   | 'table'
   | 'tunneled'
@@ -84,7 +81,6 @@ function placeInPage(panel: string, section: string, ...always: readonly string[
 }
 
 export const keyspace = placesOf(views.keyspace);
-export const history = placesOf(views.history);
 export const search = placesOf(views.search);
 export const replacements = placesOf(views.replacements);
 export const editorTitle = placeIn('editor/title');

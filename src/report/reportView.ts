@@ -15,6 +15,8 @@ interface ButtonLook {
   readonly isPrimary?: boolean;
   /** True if it only reads the same again. A tab shows it as an icon. */
   readonly isRefresh?: boolean;
+  /** True if many rows have it. A tab shows it as a link. */
+  readonly isLink?: boolean;
 }
 
 export interface ReportFinding<Own extends Button = never> {
@@ -49,6 +51,8 @@ export interface ReportTable<Own extends Button = never> {
   readonly actionText?: string;
   /** For each row, a link that replaces its first cell in a tab. */
   readonly rowLinks?: readonly ReportAction<Own>[];
+  /** For each row, the links at its end. */
+  readonly rowButtons?: readonly (readonly ReportAction<Own>[])[];
 }
 
 /** A part of a whole, with parts of its own. */
@@ -265,6 +269,8 @@ export interface ReportView<Own extends Button = never> {
   readonly progress?: { readonly share?: number; readonly text: string };
   /** The steps of a long procedure, which a tab shows as a bar above the verdict. */
   readonly stages?: readonly { readonly title: string; readonly state: 'planned' | 'current' | 'done' }[];
+  /** Only in a tab: the other views of the same subject, and this one. */
+  readonly filters?: readonly (ReportAction<Own> & { readonly isChosen: boolean })[];
   /** A field above the verdict, with its placeholder as the label. */
   readonly finder?: ReportAction<Own>;
   readonly verdict: Verdict;

@@ -5,14 +5,16 @@ import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
+import type { describeChange } from '../../core/kubernetes/diff/describeChange';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
-import { buildTable } from '../../report/buildTable';
+import { buildTable, type TableColumn } from '../../report/buildTable';
+import { about, type ButtonAbout, type RefineButton } from '../../report/buttons';
 import { unreadText, unrecordedReason, userWords, writerWords } from '../../report/changeWords';
 import { keyFromInput } from '../../report/keyInput';
 import { nameText, numberText } from '../../report/messageText';
-import type { ReportView } from '../../report/reportView';
+import type { ReportAction, ReportSection, ReportTable, ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
-import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
+import { type Capability, field, inputOf, jsonFormat, type Medium, type RunContext } from '../capability';
 import { describing } from '../keyContent';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
@@ -30,7 +32,8 @@ import {
   revisionRows,
   rowWords,
 } from './revisionRow';
-import { utcSpanText } from './timeSpanTexts';
+import { localSpanText, utcSpanText } from './timeSpanTexts';
+import { type WriteButton, writeButtons } from './writeButtons';
 
 const input = inputOf({
   key: objectField(),
@@ -64,12 +67,29 @@ export interface History extends UnusedFiles {
   /** The number of writes that are not listed, because they have changed only the status. */
   readonly statusWrites: number;
   readonly end: HistoryEnd;
+  /** For each listed write, what the buttons of a tab need. */
+  readonly rows: readonly RevisionRow[];
+  /** The names of the files that were searched, by the id of their connection. */
+  readonly fileNames: ReadonlyMap<string, string>;
 }
 
-type HistoryInput = ShapeType<typeof input>;
+/** The key, and what else is read for it. */
+interface HistorySubject {
+  readonly key: Uint8Array;
+  /** Files that can have older revisions. */
+  readonly files: readonly Source[];
+  readonly describe: typeof describeChange;
+}
 
-export const historyCapability: Capability<'keyspace', HistoryInput, History> = {
-  title: l10n.t('Show History'),
+type Listing = Pick<ShapeType<typeof input>, 'all' | 'limit' | 'skip'>;
+
+/** A tab gives the subject instead of a name. */
+export type HistoryInput = ShapeType<typeof input> | (Listing & { readonly tab: HistorySubject });
+
+export type HistoryButton = WriteButton<RevisionRow> | ButtonAbout<'openRevision', RevisionRow> | RefineButton<Listing>;
+
+export const historyCapability: Capability<'keyspace', HistoryInput, History, HistoryButton> = {
+  title: l10n.t('History'),
   description: l10n.t('Lists who changed a key, when, and from what to what.'),
   needs: 'keyspace',
   effect: 'reads',
@@ -81,19 +101,25 @@ export const historyCapability: Capability<'keyspace', HistoryInput, History> = 
   run: readHistory,
   report: historyReport,
   fails: ({ writes }) => writes.total === 0,
-  formats: [jsonFormat(l10n.t('each write, with its changed fields'))],
+  formats: [
+    jsonFormat(
+      l10n.t('each write, with its changed fields'),
+      ({ rows: _rows, fileNames: _names, ...history }) => history,
+    ),
+  ],
 };
 
 /** Returns a page of the writes of a key, newest first. */
 export async function readHistory(source: Source, input: HistoryInput, context: RunContext): Promise<History> {
   const { signal = new AbortController().signal, decrypt } = context;
-  const key = keyFromInput(input.key);
-  const file = input.from === undefined ? undefined : await context.openSource?.(input.from);
-  const { revisions, revision, end, ...unused } = await keyHistory(source, key, { files: file ? [file] : [], signal });
-  const isInFile = revisions.map(({ connectionId }) => connectionId === file?.configuration.id);
+  const isForTab = 'tab' in input;
+  const { key, files, describe } = isForTab ? input.tab : await openSubject(input, context);
+  const { revisions, revision, end, ...unused } = await keyHistory(source, key, { files, signal });
+  const isInFile = revisions.map(({ connectionId }) => connectionId !== source.configuration.id);
   const notes = [...unusedFileNotes(unused)];
-  if (file && notes.length === 0 && !isInFile.includes(true)) {
-    notes.push(await unusedFileText(source, file));
+  // A tab searches all open files, without being asked to.
+  if (!isForTab && files[0] && notes.length === 0 && !isInFile.includes(true)) {
+    notes.push(await unusedFileText(source, files[0]));
   }
   const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
   const open = async (_target: unknown, value: Uint8Array) => ({
@@ -101,19 +127,20 @@ export async function readHistory(source: Source, input: HistoryInput, context: 
   });
   const readDetails = (rows: readonly RevisionRow[]) =>
     readRevisionDetails(
-      async id => (file?.configuration.id === id ? file : source).wholeReader,
+      async id => (files.find(file => file.configuration.id === id) ?? source).wholeReader,
       rows.filter(({ details }) => !details),
       { open },
       signal,
       source.etcdPrefixes,
-      describing(context),
+      describe,
     );
   // Only its value shows that a write is of a status.
   await readDetails(input.all || !objectOfKey(key, source.etcdPrefixes) ? [] : all);
   const shown = input.all ? all : [...foldStatus(all).keys()];
   const rows = await collectPage(shown, input);
   await readDetails(rows.items);
-  await readTimes(source.reader, rows.items, signal, true);
+  correctOrigins(source, all);
+  await readTimes(source.reader, rows.items, signal, !isForTab);
   await readUsers(rows.items, source.etcdPrefixes, context);
   const items = rows.items.map(row => {
     const { type, modRevision: revision, version, lease, isLikely: isEstimate = false } = row.written;
@@ -144,10 +171,38 @@ export async function readHistory(source: Source, input: HistoryInput, context: 
     end,
     notes,
     ...unused,
+    rows: rows.items,
+    fileNames: new Map(files.map(({ configuration }) => [configuration.id, configuration.name])),
   };
 }
 
-function historyReport({ source, key, writes, statusWrites, end, notes }: History): ReportView {
+async function openSubject({ key, from }: ShapeType<typeof input>, context: RunContext): Promise<HistorySubject> {
+  const file = from === undefined ? undefined : await context.openSource?.(from);
+  return { key: keyFromInput(key), files: file ? [file] : [], describe: describing(context) };
+}
+
+/**
+ * An object that was written directly to etcd, as by a restore, still names the writer and the time of an earlier write.
+ * @param rows Newest first.
+ */
+function correctOrigins({ store }: Source, rows: readonly RevisionRow[]): void {
+  let latest = 0;
+  for (const row of rows.toReversed()) {
+    if (!row.details) {
+      continue;
+    }
+    const { origin, ...details } = row.details;
+    if (row.connectionId === row.subjectId && store?.hasWritten(row.written.modRevision)) {
+      row.details = { ...details, origin: { kind: 'thisWindow' } };
+    } else if (origin?.kind === 'writer' && origin.time !== undefined) {
+      row.details = origin.time < latest ? details : row.details;
+      latest = Math.max(latest, origin.time);
+    }
+  }
+}
+
+function historyReport(history: History, medium?: Medium): ReportView<HistoryButton> {
+  const { source, key, writes, statusWrites, end, notes } = history;
   const hasCreation = writes.skip + writes.items.length === writes.total && writes.items.at(-1)?.version === 1n;
   const ends: Readonly<Record<HistoryEnd, string>> = {
     beginning: '',
@@ -175,23 +230,73 @@ function historyReport({ source, key, writes, statusWrites, end, notes }: Histor
         .join(' ')
         .trim(),
     },
-    sections: [
-      {
-        title: l10n.t('Newest First'),
-        text: [[...pageText(writes), ...unrecordedTexts(writes.items)].join(' ')].filter(Boolean),
-        table: buildTable(writes.items, [
-          {
-            title: l10n.t('Revision'),
-            cell: ({ revision, isEstimate }) => revisionText(revision, isEstimate),
-            isNumber: true,
-          },
-          { title: l10n.t('Time'), cell: ({ time }) => utcSpanText(time) },
-          { title: l10n.t('Written by'), cell: describeWriter },
-          { title: l10n.t('Change'), cell: ({ summary }) => summary },
-        ]),
-      },
-    ].filter(() => writes.items.length > 0),
+    sections: medium === 'tab' ? sectionsInTab(history) : sectionsInText(history),
   };
+}
+
+function sectionsInText({ writes }: History): readonly ReportSection[] {
+  if (writes.items.length === 0) {
+    return [];
+  }
+  const text = [[...pageText(writes), ...unrecordedTexts(writes.items)].join(' ')].filter(Boolean);
+  return [{ title: l10n.t('Newest First'), text, table: buildTable(writes.items, listColumns(utcSpanText)) }];
+}
+
+/** The number of rows after Show Older Writes. */
+const maxRowsInTab = 1000;
+
+function sectionsInTab({ writes, rows, statusWrites, fileNames }: History): readonly ReportSection<HistoryButton>[] {
+  if (writes.items.length === 0) {
+    return [];
+  }
+  const items = writes.items.map((write, index) => ({
+    ...write,
+    file: fileNames.get(rows[index]?.connectionId ?? ''),
+  }));
+  const table: ReportTable<HistoryButton> = {
+    ...buildTable(items, [
+      ...listColumns(localSpanText),
+      { title: l10n.t('From'), cell: ({ file = '' }) => nameText(file), isShown: items.some(({ file }) => file) },
+    ]),
+    rowLinks: rows.map(row => {
+      const { modRevision, isLikely = false } = row.written;
+      return { id: 'openRevision', label: revisionText(modRevision, isLikely), [about]: row };
+    }),
+    rowButtons: rows.map(row =>
+      writeButtons(row, { isDeletion: row.written.type === 'delete', hasPrevious: row.previous !== undefined }),
+    ),
+  };
+  const tasks: ReportAction<HistoryButton>[] = [];
+  if (statusWrites > 0) {
+    tasks.push({ id: 'refine', label: l10n.t('Show Writes of the Status'), [about]: { all: true } });
+  }
+  if (rows.length < Math.min(writes.total, maxRowsInTab)) {
+    tasks.push({ id: 'refine', label: l10n.t('Show Older Writes'), [about]: { limit: maxRowsInTab } });
+  }
+  tasks.push({ id: 'showHistory', label: l10n.t('Show Changes of All Keys') });
+  const title = rows.length < writes.total ? l10n.t('The Newest {0}', numberText(rows.length)) : l10n.t('Newest First');
+  const sections: ReportSection<HistoryButton>[] = [
+    { title, table },
+    { title: l10n.t('More'), tasks },
+  ];
+  const reasons = unrecordedTexts(writes.items);
+  if (reasons.length > 0) {
+    sections.push({ title: l10n.t('Why a Writer Is Unknown'), isFolded: true, text: [reasons.join(' ')] });
+  }
+  return sections;
+}
+
+function listColumns(spanText: (span: TimeSpan | undefined) => string): readonly TableColumn<Write>[] {
+  return [
+    {
+      title: l10n.t('Revision'),
+      cell: ({ revision, isEstimate }) => revisionText(revision, isEstimate),
+      isNumber: true,
+    },
+    { title: l10n.t('Time'), cell: ({ time }) => spanText(time) },
+    { title: l10n.t('Written by'), cell: describeWriter },
+    { title: l10n.t('Change'), cell: ({ summary }) => summary },
+  ];
 }
 
 function describeWriter({ user, origin }: Write): string {
@@ -210,9 +315,10 @@ function describeRevisionCount(key: Uint8Array, count: number): string {
 }
 
 function writeText(row: RevisionRow): string {
-  const { type, version } = row.written;
+  const { type, version, isValueMissing } = row.written;
   if (type === 'delete') {
-    return l10n.t('deleted');
+    // etcd does not record whether a key with a lease was deleted or has expired.
+    return (row.previous?.lease ?? 0n) === 0n ? l10n.t('deleted') : l10n.t('expired or deleted');
   }
   const words = rowWords(row);
   if (words) {
@@ -220,6 +326,9 @@ function writeText(row: RevisionRow): string {
   }
   if (version === 1n) {
     return l10n.t('created');
+  }
+  if (isValueMissing) {
+    return l10n.t('value not available');
   }
   return row.details ? unreadText() : l10n.t('not read');
 }

@@ -25,11 +25,10 @@ export interface SourcedRevision extends KeyRevision {
   readonly connectionId: string;
 }
 
-/** A revision of the key that the view shows. As the target of a command, it is the key at that revision. */
+/** A revision of a key, with what is known about its write. */
 export interface RevisionRow extends ConnectionKey {
-  readonly kind: 'revision';
   readonly revision: bigint;
-  /** The connection whose key the view shows. */
+  /** The connection whose history it belongs to. */
   readonly subjectId: string;
   readonly written: SourcedRevision;
   /** The value that this write replaced or deleted, if it can still be read. */
@@ -38,7 +37,7 @@ export interface RevisionRow extends ConnectionKey {
   readonly lacksCreation?: true;
   /** True for a creation whose recorded time nothing confirms. Added with the times. */
   canBeRestore?: boolean;
-  /** Added after the row is visible. */
+  /** Added by `readRevisionDetails`. */
   details?: RevisionDetails;
   /** When it was written, if that is known and the value does not show it. Added with the details. */
   time?: TimeSpan | undefined;
@@ -56,16 +55,7 @@ export function revisionRows(
     const previous = before?.type === 'put' && !before.isValueMissing ? before : undefined;
     const { connectionId, readRevision: revision } = written;
     const lacksCreation = before?.type === 'delete' && written.version > 1n;
-    return {
-      kind: 'revision',
-      connectionId,
-      subjectId,
-      key,
-      revision,
-      written,
-      previous,
-      ...(lacksCreation && { lacksCreation }),
-    };
+    return { connectionId, subjectId, key, revision, written, previous, ...(lacksCreation && { lacksCreation }) };
   });
   return rows.reverse();
 }
@@ -159,8 +149,4 @@ function describeLeaseChange({ written, previous }: RevisionRow): string | undef
   return had === 0n
     ? l10n.t('lease {0} added: can expire', leaseText(has))
     : l10n.t('lease {0} → {1}', leaseText(had), leaseText(has));
-}
-
-export function isRevisionRow(value: unknown): value is RevisionRow {
-  return typeof value === 'object' && value !== null && 'kind' in value && value.kind === 'revision';
 }

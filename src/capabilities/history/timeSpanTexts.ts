@@ -39,6 +39,14 @@ export function localTime(time: number, now = Date.now()): string {
   return (Math.abs(now - time) < day / 2 ? timeText : dateTimeText)(time, textLanguage);
 }
 
+/** Like {@link shortTimeSpan}, with seconds. */
+export function localSpanText(span: TimeSpan | undefined): string {
+  if (!span || ![span.from, span.to].every(time => Math.abs(time) < maxTime)) {
+    return l10n.t('unknown');
+  }
+  return orLater([...new Set([localTime(span.from), localTime(span.to)])].join('–'), span.isOpenEnded);
+}
+
 /** Like {@link timeSpanText}, for text that leaves this machine: `2026-12-24 02:40:07–02:40:17 UTC`. */
 export function utcSpanText(span: TimeSpan | undefined): string {
   if (!span || ![span.from, span.to].every(time => Math.abs(time) < maxTime)) {

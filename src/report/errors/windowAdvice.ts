@@ -15,7 +15,7 @@ const rewrites: readonly (readonly [pattern: RegExp, replacement: string])[] = [
 ];
 
 const windowAdvice =
-  /^(Edit|Refresh|Reload) |[Ss]ee the log for|edit the connection|run (Edit Connection|Show Deleted)|the settings?\b|Disconnect and|Connect again|the editor|…"/;
+  /^(Edit|Refresh|Reload) |[Ss]ee the log for|edit the connection|run Edit Connection|open History|the settings?\b|Disconnect and|Connect again|the editor|…"/;
 
 /** Returns the text of an error without advice for a window. Its first sentence is the fact, and always remains. */
 export function withoutWindowAdvice(text: string): string {

@@ -43,6 +43,6 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
   await openSnapshots.add(entry);
   await connections.connect(connectionId);
   await (isIncident
-    ? vscode.commands.executeCommand(commands.whatChanged, { connectionId, hasAllHistory: true })
+    ? vscode.commands.executeCommand(commands.showHistory, { connectionId })
     : vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId }));
 }

@@ -1,13 +1,6 @@
 /** What `register.ts` loads on first use. */
 
-export {
-  browseAtRevision,
-  browseNow,
-  compareWithCurrent,
-  compareWithPrevious,
-  openRevision,
-  showHistory,
-} from './historyCommands';
-export { HistoryView } from './historyView';
+export { browseAtRevision, browseNow, compareWithCurrent } from './historyCommands';
+export { KeyHistories } from './keyHistories';
 export { openAuditLog } from './openAuditLog';
 export { whatChangedPage, whyPage } from './whatChanged/whatChangedPage';

@@ -28,8 +28,6 @@ export async function openAuditLog(services: Services, given: unknown): Promise<
   await withCancellableProgress(title, (_report, signal) => auditLogIn(paths, signal).read(() => false, { signal }));
   const { id, name } = connection.configuration;
   setAuditLogs(id, paths);
-  void showInformationMessage(
-    l10n.t("What Changed, histories, blame and deleted keys of '{0}' now name users.", shortened(name)),
-  );
+  void showInformationMessage(l10n.t("History and blame of '{0}' now name users.", shortened(name)));
   return true;
 }

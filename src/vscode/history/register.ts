@@ -4,29 +4,24 @@ import type { Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
 import { numberText } from '../../report/messageText';
-import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
-import { registerReport } from '../shared/panels/registerTabs';
+import { onFirstUse, registerCommand } from '../shared/commandRegistry';
+import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
-import { isConnectionTarget } from '../shared/targets/keyTarget';
+import { isConnectionTarget, isKeyTarget } from '../shared/targets/keyTarget';
 
 const load = () => import('.');
 
-/** Each runs the function of its name. */
-const historyCommands = ['showHistory', 'openRevision', 'compareWithPrevious', 'compareWithCurrent'] as const;
-
-/** Registers the history of keys, the keyspace at an earlier revision, What Changed, and why an object is unhealthy. */
+/** Registers History, the keyspace at an earlier revision, and why an object is unhealthy. */
 export function register(services: Services): Disposable {
-  const view = onFirstUse(async () => new (await load()).HistoryView(services));
   const replays = onFirstUse(async () => (await import('./longReplays')).announceLongReplays(services));
   void replays.get();
   return vscode.Disposable.from(
     replays,
-    view,
-    registerCommand(services, commands.refreshHistory, async () => (await view.get()).refresh()),
-    registerCommand(services, commands.closeHistory, async () => (await view.get()).close()),
-    registerCommands(services, historyCommands, async (name, target) =>
-      (await load())[name](services, await view.get(), target),
-    ),
+    registerCommand(services, commands.showHistory, showHistory),
+    registerTabs(services, 'revisions', async () => new (await load()).KeyHistories(services), {
+      showKeyHistory: (histories, target) => histories.show(target),
+    }),
+    registerCommand(services, commands.compareWithCurrent, async target => (await load()).compareWithCurrent(target)),
     registerCommand(services, commands.browseAtRevision, async target =>
       (await load()).browseAtRevision(services, target),
     ),
@@ -40,6 +35,13 @@ export function register(services: Services): Disposable {
     registerReport(services, 'whyUnhealthy', 'why', async () => (await load()).whyPage(services)),
     registerCommand(services, commands.openAuditLog, async target => (await load()).openAuditLog(services, target)),
   );
+}
+
+/** Shows the history of a key, a prefix or a connection. Without a target, that of the key in the active editor, if there is one. */
+async function showHistory(given: unknown): Promise<unknown> {
+  const { givenTarget } = await import('../shared/targets/commandTarget');
+  const target = isConnectionTarget(given) ? given : givenTarget(given);
+  return vscode.commands.executeCommand(isKeyTarget(target) ? commands.showKeyHistory : commands.whatChanged, target);
 }
 
 /** Marks the tabs of earlier revisions, also those that VS Code opens and names itself, such as that of a definition. */

@@ -101,7 +101,7 @@ async function offerActions(
     : [
         { label: l10n.t('Open Key'), command: commands.openKey },
         { label: l10n.t('Reveal in Tree'), command: commands.revealInTree },
-        { label: l10n.t('Show History…'), command: commands.showHistory },
+        { label: l10n.t('History…'), command: commands.showHistory },
         { label: l10n.t('Watch…'), command: commands.watch, isFor: 'live' },
         { label: l10n.t('Delete Key…'), command: commands.deleteKey, isFor: 'writable' },
       ];

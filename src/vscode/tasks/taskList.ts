@@ -36,14 +36,13 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
   [
     l10n.t('History'),
     {
-      whatChanged: l10n.t('incident, cause, recent changes, postmortem'),
+      showHistory: l10n.t(
+        'what changed, who changed, show history, revisions, show deleted, undelete, bring back, restore objects, browse at revision, earlier state, between two states, last changes, incident, postmortem',
+      ),
       whyUnhealthy: l10n.t('Pods that crash, root cause'),
       openAuditLog: l10n.t('who did it'),
-      showHistory: l10n.t('who changed an object, revisions'),
-      showDeletedKeys: l10n.t('undelete, restore objects, bring back'),
       undoLastChange: l10n.t('revert'),
       restoreRevision: l10n.t('roll back an object'),
-      browseAtRevision: l10n.t('earlier state, yesterday'),
       browseNow: l10n.t('now'),
       compareWith: l10n.t('diff, drift'),
       openLog: l10n.t('WAL'),

@@ -7,7 +7,6 @@ import type { Services } from '../shared/services';
 
 /** The commands in the context menu of an event. */
 const eventCommands = [
-  [commands.compareWithPrevious, 'compare'],
   [commands.compareWithCurrent, 'compareWithNow'],
   [commands.openKey, 'open'],
   [commands.revealInTree, 'reveal'],
@@ -27,7 +26,8 @@ export function register(services: Services): Disposable {
   for (const [id, action] of eventCommands) {
     disposables.add(handleForCaller({ id, isCaller, handler: async context => (await load()).act(context, action) }));
   }
-  disposables.add(
+  disposables.addAll(
+    registerCommand(services, commands.compareWithPrevious, async context => (await load()).act(context, 'compare')),
     registerCommand(services, commands.pinKey, async context => (await load()).act(context, 'togglePin')),
   );
   return disposables;

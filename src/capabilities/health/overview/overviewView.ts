@@ -376,7 +376,7 @@ function changeSection({ changes, now }: ClusterKnowledge): ReportSection<Overvi
       action: { id: 'undo', label: l10n.t('Undo'), [about]: id },
     }),
   );
-  const action: ReportAction = { id: 'whatChanged', label: l10n.t('What Changed…') };
+  const action: ReportAction = { id: 'showHistory', label: l10n.t('Show History') };
   return {
     title: l10n.t('Last Changes'),
     ...(changes.length === 0 && { text: [l10n.t('What you change in this window appears here, and can be undone.')] }),

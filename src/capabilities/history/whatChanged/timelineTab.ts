@@ -1,6 +1,8 @@
 /** What a tab shows of a timeline: buttons instead of commands, local times, and the writes of one line. */
+
 import * as l10n from '@vscode/l10n';
-import type { TimelineLine } from '../../../core/inspection/whatChanged/changeTimeline';
+import { equalBytes } from '../../../core/base/bytes';
+import type { TimelineLine, TimelineWrite } from '../../../core/inspection/whatChanged/changeTimeline';
 import { keyText } from '../../../core/keyspace/keyText';
 import { buildTable } from '../../../report/buildTable';
 import { about } from '../../../report/buttons';
@@ -15,6 +17,7 @@ import {
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import type { Medium } from '../../capability';
 import { localTime } from '../timeSpanTexts';
+import { writeButtons } from '../writeButtons';
 import { type JournalEntry, journalSection } from './journal';
 import { hasMomentBefore, type Timeline, type TimelineButton, whatChangedView, wholeTimeline } from './whatChangedView';
 
@@ -25,47 +28,81 @@ export function timelineReport(timeline: Timeline, medium?: Medium): ReportView<
   if (medium !== 'tab') {
     return wholeTimeline(timeline);
   }
-  const view = whatChangedView(timeline, { timeText: localTime, actionOf: lineAction });
+  const view = whatChangedView(timeline, { timeText: localTime, actionsOf: line => lineActions(timeline, line) });
+  const tasks = listTasks(timeline);
   return {
     ...view,
     facts: [...view.facts, zoneText()],
     verdictActions: offeredActions([timeline.logCopy, 'fetchLog', l10n.t('Fetch Write-Ahead Log…')]),
+    sections: tasks.length > 0 ? [...view.sections, { title: l10n.t('More'), tasks }] : view.sections,
     actions: listActions(timeline),
   };
 }
 
-function listActions(timeline: Timeline): readonly ReportAction<TimelineButton>[] {
-  const { lines, omittedLines, folded, isUnfolded, hasAuditLog, focus, files } = timeline;
+function listActions({ focus, files }: Timeline): readonly ReportAction<TimelineButton>[] {
   const actions: ReportAction<TimelineButton>[] = [];
-  if (omittedLines + folded.count > 0 && !isUnfolded) {
-    actions.push({ id: 'refine', label: l10n.t('Show More Lines'), [about]: { limit: moreLines, all: true } });
-  }
-  if (lines.some(({ cause }) => cause.object) && !hasAuditLog) {
-    actions.push({ id: 'openAuditLog', label: l10n.t('Open Audit Log…') });
-  }
   if (focus === undefined) {
-    actions.push({ id: 'filter', label: l10n.t('Filter…') });
+    actions.push({ id: 'chooseSpan', label: l10n.t('Choose Span…') }, { id: 'filter', label: l10n.t('Filter…') });
   }
   actions.push({ id: exportAction, label: l10n.t('Export…') });
-  if (focus === undefined) {
-    actions.push({ id: againAction, label: l10n.t('Choose Span…'), isPrimary: true });
-  }
   if (files.length === 0) {
     actions.push({ id: 'refine', label: l10n.t('Refresh'), isRefresh: true, [about]: {} });
   }
   return actions;
 }
 
-function lineAction(line: TimelineLine): ReportAction<TimelineButton> | undefined {
-  const { writes, cause, revision } = line;
-  if (writes > 0) {
+function listTasks(timeline: Timeline): readonly ReportAction<TimelineButton>[] {
+  const { lines, omittedLines, folded, isUnfolded, hasAuditLog, focus, filters } = timeline;
+  const tasks: ReportAction<TimelineButton>[] = [];
+  const canShowMore = isUnfolded ? omittedLines > 0 && lines.length < moreLines : omittedLines + folded.count > 0;
+  if (canShowMore) {
+    tasks.push({ id: 'refine', label: l10n.t('Show More Lines'), [about]: { limit: moreLines, all: true } });
+  }
+  if (filters.length > 0) {
+    tasks.push({ id: 'showHistory', label: l10n.t('Show Changes of All Keys') });
+  }
+  if (lines.some(({ cause }) => cause.object) && !hasAuditLog) {
+    tasks.push({ id: 'openAuditLog', label: l10n.t('Open Audit Log…') });
+  }
+  if (focus === undefined) {
+    tasks.push(
+      { id: 'browseAtRevision', label: l10n.t('Browse at Revision…') },
+      { id: 'compareWith', label: l10n.t('Compare With…') },
+    );
+  }
+  return tasks;
+}
+
+function lineActions(timeline: Timeline, line: TimelineLine): readonly ReportAction<TimelineButton>[] {
+  const { writes, firstWrites, cause, revision } = line;
+  if (writes === 0) {
+    const isGone = cause.action === 'deleted' || cause.action === 'missing';
+    const key = { key: cause.key, revision };
+    return isGone ? [] : [{ id: 'openChanged', label: l10n.t('Open Key'), isLink: true, [about]: key }];
+  }
+  const own = firstWrites.find(write => write.revision === revision && equalBytes(write.key, cause.key));
+  const actions: ReportAction<TimelineButton>[] = [];
+  if (own?.action === 'deleted' && writes > 1 && !timeline.isDifference) {
+    // The key alone would come back without what was deleted with it.
+    actions.push(...offerForWrite(timeline, own).filter(({ id }) => id !== 'restorePrevious'));
+    actions.push({ id: 'showDeletedKeys', label: l10n.t('Restore…'), isLink: true });
+  } else if (own) {
+    actions.push(...offerForWrite(timeline, own));
+  }
+  if (writes > 1 || !own || hasMomentBefore(timeline, line)) {
     const label = writes === 1 ? l10n.t('Show Write') : l10n.t('Show {0} Writes', numberText(writes));
-    return { id: 'showWrites', label, [about]: line };
+    actions.push({ id: 'showWrites', label, isLink: true, [about]: line });
   }
-  if (cause.action === 'deleted' || cause.action === 'missing') {
-    return undefined;
-  }
-  return { id: 'openChanged', label: l10n.t('Open Key'), [about]: { key: cause.key, revision } };
+  return actions;
+}
+
+function offerForWrite({ isDifference }: Timeline, write: TimelineWrite): readonly ReportAction<TimelineButton>[] {
+  const buttons = writeButtons(write, {
+    isDeletion: write.action === 'deleted',
+    hasPrevious: write.action !== 'created',
+  });
+  // Two states have no revisions between them.
+  return isDifference ? buttons.filter(({ id }) => id === 'compareWrite') : buttons;
 }
 
 /** Returns the parts of a report that show the writes of one line instead of all lines. */
@@ -80,20 +117,14 @@ export function writesView(
     { title: l10n.t('Revision'), cell: ({ revision }) => numberText(revision) },
     { title: l10n.t('Write'), cell: ({ action, key }) => [`${verbs[action]} `, { code: keyText(key) }] },
   ]);
-  const rowActions = firstWrites.map(
-    (write): ReportAction<TimelineButton> => ({
-      id: 'compareWrite',
-      label: l10n.t('Compare before and after revision {0}', numberText(write.revision)),
-      [about]: write,
-    }),
-  );
+  const rowButtons = firstWrites.map(write => offerForWrite(timeline, write));
   const first = l10n.t('The First {0} of {1} Writes', numberText(firstWrites.length), numberText(writes));
   return {
     verdict: { level: 'information', sentence: causeText(line), detail: detail.join(' ') },
     verdictActions: hasMomentBefore(timeline, line)
       ? [{ id: 'rebuildBefore', label: l10n.t('Rebuild as It Was Before This…'), [about]: line }]
       : [],
-    sections: [{ title: writes > firstWrites.length ? first : l10n.t('Writes'), table: { ...table, rowActions } }],
+    sections: [{ title: writes > firstWrites.length ? first : l10n.t('Writes'), table: { ...table, rowButtons } }],
     actions: [{ id: 'showAllLines', label: l10n.t('Show All Lines'), isPrimary: true }],
   };
 }
@@ -106,7 +137,7 @@ export interface Outage {
 
 export function outageView({ sentence, journal }: Outage, name: string): ReportView {
   return {
-    title: l10n.t('What Changed'),
+    title: l10n.t('History'),
     facts: [name, zoneText()],
     verdict: { level: 'bad', sentence: l10n.t('The writes of the cluster cannot be read'), detail: sentence },
     sections: [journalSection(journal, localTime)],

@@ -30,6 +30,7 @@ import {
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
+import type { WriteButton } from '../writeButtons';
 import { chooseHeadline, chooseLevel, type Headline, isLoss, isSame } from './chooseHeadline';
 import { type JournalEntry, journalSection } from './journal';
 
@@ -68,15 +69,15 @@ export interface Timeline extends ChangeTimeline, Waiting {
 /** `openChanged` opens a key at a revision of the source that was read. */
 export type TimelineButton =
   | RefineButton<{ readonly limit: number; readonly all: boolean }>
-  | PlainButton<'filter' | 'openAuditLog' | 'fetchLog' | 'showAllLines'>
+  | PlainButton<'filter' | 'chooseSpan' | 'openAuditLog' | 'fetchLog' | 'showAllLines'>
   | ButtonAbout<'showWrites' | 'rebuildBefore', TimelineLine>
   | ButtonAbout<'openChanged', { readonly key: Uint8Array; readonly revision: bigint }>
-  | ButtonAbout<'compareWrite', TimelineWrite>;
+  | WriteButton<TimelineWrite>;
 
 interface TimelineViewOptions {
   readonly timeText?: (time: number) => string;
   /** A line with a button does not name its key. */
-  readonly actionOf?: (line: TimelineLine) => ReportAction<TimelineButton> | undefined;
+  readonly actionsOf?: (line: TimelineLine) => readonly ReportAction<TimelineButton>[];
 }
 
 /** The maximum number of lines that can be asked for. */
@@ -103,7 +104,7 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
     return otherDays.length === 0 && text.startsWith(`${day} `) ? text.slice(11, 19) : text;
   };
   const findings = [
-    ...lines.map(line => findingOf(timeline, line, timeText, look.actionOf?.(line))),
+    ...lines.map(line => findingOf(timeline, line, timeText, look.actionsOf?.(line) ?? [])),
     ...(folded.count > 0 ? [foldedFinding(timeline)] : []),
   ];
   const unexplained = problems.filter(({ isExplained }) => !isExplained);
@@ -404,7 +405,7 @@ function findingOf(
   timeline: Timeline,
   line: TimelineLine,
   timeText: (time: number) => string,
-  action: ReportAction<TimelineButton> | undefined,
+  [action, ...nextActions]: readonly ReportAction<TimelineButton>[],
 ): ReportFinding<TimelineButton> {
   const { role, through, problems, trigger, cause, revision } = line;
   const isCause = role === 'likely' || role === 'possible';
@@ -445,7 +446,7 @@ function findingOf(
       ...(action ? [] : [key]),
     ],
     commands: [],
-    ...(action && { action }),
+    ...(action && { action, nextActions }),
   };
 }
 

@@ -112,7 +112,7 @@ export function leftoverView(check: LeftoverCheck): ReportView<LeftoverButton> {
 
 function objectsAction(entry: Entry): ReportAction<ObjectsButton> {
   return isCorrupted(entry)
-    ? { id: 'showObjectHistory', label: l10n.t('Show History…'), [about]: entry }
+    ? { id: 'showObjectHistory', label: l10n.t('History…'), [about]: entry }
     : { id: 'showObjects', label: l10n.t('Show Objects…'), [about]: entry };
 }
 

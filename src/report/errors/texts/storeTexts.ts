@@ -46,7 +46,7 @@ export function storeTexts(): ErrorTexts<
         return fact('reason') === 'name'
           ? sentences(
               withSuggestion(l10n.t("'{0}' does not exist.", fact('key') ?? ''), fact('meant')),
-              l10n.t('If it was deleted, run Show Deleted.'),
+              l10n.t('If it was deleted, open History and choose Deleted.'),
             )
           : l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster });
       },

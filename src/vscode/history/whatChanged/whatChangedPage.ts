@@ -14,12 +14,12 @@ import {
 } from '../../../capabilities/history';
 import { parseTime } from '../../../capabilities/history/resolveRevision';
 import { localTime } from '../../../capabilities/history/timeSpanTexts';
+import { knownRegistries } from '../../../capabilities/knownRegistries';
 import { runCapability } from '../../../capabilities/runCapability';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
-import { isRecord } from '../../../core/base/isRecord';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { TimelineLine, TimelineWrite } from '../../../core/inspection/whatChanged/changeTimeline';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -28,7 +28,7 @@ import { commands } from '../../../manifest/commands';
 import { about, type ButtonAbout } from '../../../report/buttons';
 import { sshHosts } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { lastSegment } from '../../../report/keyInput';
+import { lastSegment, prefixFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
@@ -41,13 +41,15 @@ import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { askForFile } from '../../shared/dialogs/saveText';
 import { pickKey } from '../../shared/keyPicker/keyPicker';
+import { historyFrame } from '../../shared/panels/historyFrame';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
-import { isKeyTarget } from '../../shared/targets/keyTarget';
+import { isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
+import { besidePage } from '../historyCommands';
 import { openAuditLog } from '../openAuditLog';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
@@ -72,13 +74,15 @@ interface ShownTimeline {
 type PageButton = TimelineButton | ButtonAbout<'readLog', string>;
 type TimelineKind = ReportKind<ShownTimeline | Outage, PageButton>;
 
-const { title } = whatChangedCapability;
+const title = l10n.t('History');
 const maxPrefixes = 100;
 /** How far back the journal is shown if the span has no start time, in milliseconds. */
 const halfDay = 12 * 3_600_000;
 const maxJournal = 100;
+const firstLines = 30;
+const noSpan = { from: undefined, since: undefined, until: undefined };
 
-/** The page of What Changed. Each line opens its writes, and each write opens its diff. */
+/** The page History of a cluster or a prefix. Each line opens its writes, and each write opens its diff. */
 export function whatChangedPage(services: Services): TimelineKind {
   return {
     ...timelinePage(services),
@@ -99,10 +103,22 @@ export function whatChangedPage(services: Services): TimelineKind {
         }
         return { configuration, content: { sentence: errorSentence(error, services.connections), journal } };
       }
-      const span = isRecord(target) && target.hasAllHistory === true ? {} : await askSpan(services, connection);
-      return span && { configuration, content: await read(services, configuration.id, { input: { ...span, prefix } }) };
+      const input = await chooseFirstInput(services, configuration.id, target);
+      return { configuration, content: await read(services, configuration.id, { input: { prefix, ...input } }) };
     },
   };
+}
+
+/** A Kubernetes cluster writes so much that only its recent and important changes are of use. */
+async function chooseFirstInput({ connections }: Services, id: string, target: unknown): Promise<TimelineInput> {
+  if (isPrefixTarget(target) && target.prefix.length > 0) {
+    return { prefix: keyText(target.prefix), all: true, limit: firstLines };
+  }
+  const source = await connectedSource(connections, id);
+  if ((await knownRegistries(source.reader)).length === 0) {
+    return { all: true, limit: firstLines };
+  }
+  return source.store ? { since: '30m' } : {};
 }
 
 /** The same page for one object: that of a row or an editor, or one that the user names. */
@@ -131,7 +147,7 @@ function timelinePage(services: Services): Pick<TimelineKind, 'icon' | 'exported
   return {
     icon: 'eye',
     exported: {
-      title: l10n.t('Export What Changed'),
+      title: l10n.t('Export History'),
       suffix: 'changes',
       formats: content =>
         'answer' in content
@@ -180,6 +196,11 @@ async function act(
       return { ...content, opened: undefined };
     case 'refine':
       return again({ ...input, ...button[about] });
+    case 'chooseSpan': {
+      const connection = services.connections.find(connectionId);
+      const span = connection && (await askSpan(services, connection));
+      return span && read(services, connectionId, { input: { ...input, ...noSpan, ...span } });
+    }
     case 'filter':
       return again(await askFilter(input));
     case 'openAuditLog':
@@ -196,6 +217,19 @@ async function act(
     case 'compareWrite':
       await openWrite(services, sourceId, content, button[about]);
       return undefined;
+    case 'browseWrite':
+    case 'restorePrevious': {
+      const { key, revision, action } = button[about];
+      const isRestore = button.id === 'restorePrevious';
+      const target = {
+        connectionId: sourceId,
+        key,
+        revision: isRestore || action === 'deleted' ? revision - 1n : revision,
+      };
+      requireGeneration(services.connections, sourceId, content.generation);
+      await vscode.commands.executeCommand(isRestore ? commands.restoreRevision : commands.browseAtRevision, target);
+      return undefined;
+    }
     case 'rebuildBefore': {
       const revision = button[about].revision - 1n;
       await vscode.commands.executeCommand(commands.rebuildSnapshot, { connectionId: sourceId, revision });
@@ -235,7 +269,7 @@ async function fetchAndRead(
 }
 
 /**
- * Returns the first readable prefix of a user who cannot read all keys, because What Changed reads a single range.
+ * Returns the first readable prefix of a user who cannot read all keys, because a timeline reads a single range.
  * @throws EtcdscopeError `auth.permissionDenied` if there is none.
  */
 async function readablePrefix({ connections }: Services, id: string): Promise<string | undefined> {
@@ -251,7 +285,7 @@ async function read(
   id: string,
   { input, object, sourceId = id }: Pick<ShownTimeline, 'input' | 'object'> & { readonly sourceId?: string },
 ): Promise<ShownTimeline> {
-  // Unlike the tree, What Changed is not limited to the browsed revision.
+  // Unlike the tree, the timeline is not limited to the browsed revision.
   const source = await connectedSource(services.connections, sourceId);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
   const answer = await withWindowHost(services, progressTitle, (host): Promise<ShownTimeline['answer']> => {
@@ -283,8 +317,10 @@ async function read(
   };
 }
 
-function viewOf({ answer, opened, wal, readAt }: ShownTimeline): ReportView<PageButton> {
-  const { report, result } = answer;
+function viewOf({ input, object, answer, opened, wal, readAt }: ShownTimeline): ReportView<PageButton> {
+  const { result } = answer;
+  const scope = { prefix: prefixFromInput(input.prefix ?? '') };
+  const report = object === undefined ? { ...answer.report, ...historyFrame('changes', scope) } : answer.report;
   if (opened) {
     return { ...report, ...writesView(result, opened) };
   }
@@ -312,6 +348,10 @@ async function openWrite(
   const [before, after] = from === undefined ? [revision - 1n, revision] : [timeline.since, timeline.until];
   const left = await side(from ?? connectionId, before, action !== 'created');
   const right = await side(connectionId, after, action !== 'deleted');
+  if (action === 'created' && from === undefined) {
+    await vscode.commands.executeCommand('vscode.open', right, besidePage);
+    return;
+  }
   const name = `${lastSegment(key)}: ${numberText(before)} ↔ ${numberText(after)}`;
-  await vscode.commands.executeCommand('vscode.diff', left, right, name, { preview: true });
+  await vscode.commands.executeCommand('vscode.diff', left, right, name, besidePage);
 }

@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import type { TimelineInput } from '../../../capabilities/history';
 import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
-import { commands } from '../../../manifest/commands';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import { isSample } from '../../shared/connections/connectedSource';
@@ -12,17 +10,13 @@ import type { Services } from '../../shared/services';
 
 type Span = Pick<TimelineInput, 'from' | 'since' | 'until'>;
 
-/** Asks for the span of What Changed. Returns undefined if the user closes a question. In the result, `from` is the id of a connection. */
+/** Asks for the span of a timeline. Returns undefined if the user closes a question. In the result, `from` is the id of a connection. */
 export async function askSpan({ connections }: Services, connection: Connection): Promise<Span | undefined> {
-  const title = l10n.t("What Changed in '{0}'", shortened(connection.configuration.name));
+  const title = l10n.t("History of '{0}'", shortened(connection.configuration.name));
   const recent = [
     { label: l10n.t('The Last 30 Minutes'), span: { since: '30m' } },
     { label: l10n.t('The Last 5 Minutes'), span: { since: '5m' } },
   ];
-  const between = {
-    label: l10n.t('Between Two States…'),
-    description: l10n.t('every key that differs, to restore or copy'),
-  };
   const items: readonly { readonly label: string; readonly description?: string; readonly span?: Span }[] = [
     ...(isCluster(connection) ? recent : []),
     { label: l10n.t('All History'), span: {} },
@@ -34,17 +28,12 @@ export async function askSpan({ connections }: Services, connection: Connection)
         description: l10n.t('the difference from this file'),
         span: { from: id },
       })),
-    between,
   ];
   const picked = await showQuickPick(items, {
     title,
     placeHolder: l10n.t('Choose a span of time'),
     ignoreFocusOut: true,
   });
-  if (picked === between) {
-    await vscode.commands.executeCommand(commands.compareWith, { connectionId: connection.configuration.id });
-    return undefined;
-  }
   if (!picked || picked.span) {
     return picked?.span;
   }
@@ -62,7 +51,7 @@ export async function askSpan({ connections }: Services, connection: Connection)
 
 /** Asks for one filter, and returns the input with it. An empty text removes it. */
 export async function askFilter(input: TimelineInput): Promise<TimelineInput | undefined> {
-  const title = l10n.t('Filter What Changed');
+  const title = l10n.t('Filter History');
   const filters = [
     { name: 'namespace', label: l10n.t('Namespace'), example: 'kube-system' },
     { name: 'resource', label: l10n.t('Resource'), example: 'deployments' },

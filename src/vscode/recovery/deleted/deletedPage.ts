@@ -16,7 +16,7 @@ import {
 } from '../../../capabilities/recovery';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import { type Source, withHeldStates } from '../../../capabilities/source';
-import { emptyBytes } from '../../../core/base/bytes';
+import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { HeldStates } from '../../../core/keyspace/history/heldStates';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
@@ -27,10 +27,11 @@ import { type Connection, type Connections, isLive, isReadOnly } from '../../sha
 import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { pickFilter } from '../../shared/keyPicker/keyPicker';
+import { type HistoryScope, historyFrame } from '../../shared/panels/historyFrame';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import { runInWindow } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
-import { isPrefixTarget, type KeysTarget } from '../../shared/targets/keyTarget';
+import { findKeyOrPrefix, isKeyTarget, type KeysTarget } from '../../shared/targets/keyTarget';
 import { heldValues } from '../../shared/values/heldValues';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { restoreKey } from '../restore/restoreKey';
@@ -45,20 +46,22 @@ interface Page {
   /** The generation of the cluster. A restored one uses the same revisions for other values. */
   readonly generation: number | undefined;
   readonly held: HeldStates;
+  /** The key whose history has led here. */
+  readonly key?: Uint8Array | undefined;
 }
 
 const maxRows = 200;
 
-/** The page Deleted. It also searches the open files, and holds the deleted values until it closes. */
+/** The filter Deleted of History. It also searches the open files, and holds the deleted values until it closes. */
 export function deletedPage(services: Services): ReportKind<Page, DeletedButton> {
-  const title = l10n.t('Deleted');
+  const title = l10n.t('History');
   const open = new Map<string, Page>();
   return {
     icon: 'history',
     title,
     closesWithConnection: true,
     isOutdatedByWrites: true,
-    view: ({ content }) => content.answer.report,
+    view: ({ content }) => ({ ...content.answer.report, ...historyFrame('deleted', scopeOf(content)) }),
     run: async target => {
       // The page of a cluster also searches the open files, but that of a file would miss what was just deleted.
       const question = {
@@ -69,8 +72,9 @@ export function deletedPage(services: Services): ReportKind<Page, DeletedButton>
       if (!configuration) {
         return undefined;
       }
-      const selection = { prefix: isPrefixTarget(target) ? target.prefix : emptyBytes, limit: maxRows };
-      const content = await search(services, configuration.id, selection, open.get(configuration.id));
+      const selection = { prefix: findKeyOrPrefix(target) ?? emptyBytes, limit: maxRows };
+      const found = await search(services, configuration.id, selection, open.get(configuration.id));
+      const content = { ...found, key: isKeyTarget(target) ? target.key : undefined };
       open.set(configuration.id, content);
       return { configuration, content };
     },
@@ -86,6 +90,11 @@ export function deletedPage(services: Services): ReportKind<Page, DeletedButton>
       heldValues.release(keyValue => content.held.find(keyValue.key, keyValue.modRevision) === keyValue);
     },
   };
+}
+
+function scopeOf({ key, answer }: Page): HistoryScope {
+  const { prefix } = answer.result.selection;
+  return key && equalBytes(key, prefix) ? { key } : { prefix };
 }
 
 /** @param before The page until now. Its held values are kept, unless the cluster was restored in the meantime. */
@@ -108,7 +117,7 @@ async function search(
   const tab = { selection, files, unopened, cluster, held, earlier: earlier?.answer.result.search };
   const title = l10n.t('Searching for deleted keys');
   const answer = await runInWindow(services, deletedCapability, source, { tab }, { title });
-  return { answer, connectionId, clusterId: configuration?.id, generation, held };
+  return { answer, connectionId, clusterId: configuration?.id, generation, held, key: before?.key };
 }
 
 function searchAgain(services: Services, page: Page, selection = page.answer.result.selection): Promise<Page> {

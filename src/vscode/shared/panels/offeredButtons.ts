@@ -46,11 +46,12 @@ function listButtons<Own extends Button>(view: ReportView<Own>): readonly Report
       ...findings.flatMap(({ action, nextActions = [], itemActions = [] }) => [action, ...nextActions, ...itemActions]),
       ...(table?.rowActions ?? []),
       ...(table?.rowLinks ?? []),
+      ...(table?.rowButtons?.flat() ?? []),
       ...(list ? [list.openAction, ...list.rowActions] : []),
       ...(treemap ? listAreaButtons(treemap.root) : []),
     ],
   );
-  const all = [...view.actions, view.finder, ...(view.verdictActions ?? []), ...inSections];
+  const all = [...view.actions, ...(view.filters ?? []), view.finder, ...(view.verdictActions ?? []), ...inSections];
   return all.flatMap(button => (button ? [button] : []));
 }
 

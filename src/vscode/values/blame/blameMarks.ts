@@ -81,7 +81,7 @@ export class BlameMarks extends DisposableOwner {
         void showInformationMessage(
           found
             ? l10n.t(
-                'Blame requires a Kubernetes object or JSON of up to 256 KiB, without syntax errors. Show History lists the writes of any key.',
+                'Blame requires a Kubernetes object or JSON of up to 256 KiB, without syntax errors. History lists the writes of any key.',
               )
             : l10n.t('The history of this key cannot be read now.'),
         );

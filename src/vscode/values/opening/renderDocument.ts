@@ -247,7 +247,7 @@ function corruptionNotice(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: 
   return [
     describeCorruption(decoded, names),
     l10n.t('Check with `kubectl get`: if the API server cannot read it either, it cannot list {resource}.', names),
-    l10n.t('In that case, restore an earlier revision (etcd: Show History). Delete the key only if there is none.'),
+    l10n.t('In that case, restore an earlier revision (etcd: History…). Delete the key only if there is none.'),
   ].join(' ');
 }
 

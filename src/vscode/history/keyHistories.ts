@@ -1,0 +1,259 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import type { Answer } from '../../capabilities/answer';
+import { errorAbout } from '../../capabilities/errorAbout';
+import {
+  type History,
+  type HistoryButton,
+  type HistoryInput,
+  historyCapability,
+  type RevisionRow,
+} from '../../capabilities/history';
+import { type Host, runCapability } from '../../capabilities/runCapability';
+import { DisposableOwner } from '../../core/base/disposable';
+import { hasCode } from '../../core/base/errors';
+import { isInRange } from '../../core/keyspace/partition';
+import { readKey, readPast } from '../../core/keyspace/readKey';
+import { commands } from '../../manifest/commands';
+import { about } from '../../report/buttons';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortenedKey } from '../../report/keyInput';
+import { numberText } from '../../report/messageText';
+import type { ReportView } from '../../report/reportView';
+import { connectedSource, otherFiles } from '../shared/connections/connectedSource';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { pickKey } from '../shared/keyPicker/keyPicker';
+import { historyFrame } from '../shared/panels/historyFrame';
+import { ReportTabs } from '../shared/panels/reportTabs';
+import { createWindowHost, withWindowHost } from '../shared/runInWindow';
+import type { Services } from '../shared/services';
+import { KeyFollower } from '../shared/targets/followKey';
+import { isKeyTarget, type KeyTarget } from '../shared/targets/keyTarget';
+import { loadDescribeChange } from '../shared/values/messageTypes';
+import { requireGeneration } from '../shared/writes/clusterChanges';
+import { compareWrite, openRevision } from './historyCommands';
+
+type Listing = Pick<HistoryInput, 'all' | 'limit'>;
+
+interface ReadHistory {
+  readonly answer: Answer<HistoryInput, History, HistoryButton>;
+  /** See `Connection.generation`. */
+  readonly generation: number | undefined;
+}
+
+/** The page of one key. Its fields change while it follows the key. */
+interface Page {
+  readonly target: KeyTarget;
+  listing: Listing;
+  read: ReadHistory;
+  /** Why the last attempt to read it again has failed. */
+  failure?: string | undefined;
+  /** Set while it is read again. `isOutdated` if the key has changed once more in the meantime. */
+  reading?: { isOutdated: boolean } | undefined;
+}
+
+/** The page History for one key. It follows the writes of other clients while it is visible. */
+export class KeyHistories extends DisposableOwner {
+  readonly tabs: ReportTabs<Page, HistoryButton>;
+  /** By the id of the connection. */
+  private readonly followers = new Map<string, KeyFollower>();
+  private readonly closing = new AbortController();
+
+  constructor(private readonly services: Services) {
+    super();
+    const { connections, atRest, keyChanges } = services;
+    this.tabs = this.disposables.add(
+      new ReportTabs<Page, HistoryButton>(services, 'revisions', {
+        icon: 'history',
+        title: historyCapability.title,
+        closesWithConnection: true,
+        run: given => this.open(given),
+        view: ({ content }) => viewOf(content),
+        act: (button, { content }) => this.act(button, content),
+        closed: ({ connectionId }) => {
+          this.followers.get(connectionId)?.dispose();
+          this.followers.delete(connectionId);
+        },
+      }),
+    );
+    this.disposables.addAll(
+      { dispose: () => this.closing.abort() },
+      this.tabs.onDidChangeVisibleTabs(() => this.follow()),
+      connections.onDidChangeState(() => this.follow()),
+      atRest.onDidChange(id => void this.readAgain(this.tabs.contentOf(id))),
+      keyChanges.event(({ connectionId, ...range }) => {
+        const page = this.tabs.contentOf(connectionId);
+        if (page && isInRange(page.target.key, range)) {
+          void this.readAgain(page);
+        }
+      }),
+    );
+  }
+
+  /** Shows the history of a key, which may no longer exist. Asks for one if the target names none. */
+  async show(given: unknown): Promise<ReportView<HistoryButton> | undefined> {
+    const view = await this.tabs.run(given);
+    this.follow();
+    return view;
+  }
+
+  private async open(given: unknown) {
+    const { services } = this;
+    const { title } = historyCapability;
+    const { configuration } = (await chooseConnection(services, given, { title })) ?? {};
+    if (!configuration) {
+      return undefined;
+    }
+    const picked = isKeyTarget(given) ? given : await pickKey(services, configuration, { title, use: 'past' });
+    if (!isKeyTarget(picked)) {
+      return undefined;
+    }
+    const target = { connectionId: configuration.id, key: picked.key };
+    const read = await this.readWithProgress(target, {});
+    if (!this.followers.has(configuration.id)) {
+      this.followers.set(configuration.id, new KeyFollower(services, () => void this.readIfChanged(configuration.id)));
+    }
+    return { configuration, content: { target, listing: {}, read } };
+  }
+
+  private follow(): void {
+    for (const [id, follower] of this.followers) {
+      follower.follow(this.tabs.isVisible(id) ? this.tabs.contentOf(id)?.target : undefined);
+    }
+  }
+
+  private readWithProgress(target: KeyTarget, listing: Listing): Promise<ReadHistory> {
+    const title = l10n.t("Reading the history of '{0}'", shortenedKey(target.key));
+    return withWindowHost(this.services, title, host => this.read(target, listing, host));
+  }
+
+  private async read(target: KeyTarget, listing: Listing, host: Host): Promise<ReadHistory> {
+    const { connections } = this.services;
+    try {
+      const source = await connectedSource(connections, target.connectionId);
+      const files = otherFiles(connections, target.connectionId);
+      const tab = { key: target.key, files, describe: await loadDescribeChange(source.etcdPrefixes) };
+      const answer = await runCapability(historyCapability, source, { ...listing, tab }, host);
+      return { answer, generation: source.generation };
+    } catch (error) {
+      throw errorAbout(error, target);
+    }
+  }
+
+  /** A watch also reports that it has begun, which is no reason to read a whole history. */
+  private async readIfChanged(connectionId: string): Promise<void> {
+    const page = this.tabs.contentOf(connectionId);
+    const source = this.services.connections.find(connectionId)?.source;
+    if (!page || !source) {
+      return;
+    }
+    const current = await readKey(source.reader, page.target.key, { keysOnly: true }).catch(() => undefined);
+    const { rows, source: shown } = page.read.answer.result;
+    const isShown = current ? current.modRevision <= shown.revision : rows[0]?.written.type !== 'put';
+    if (!isShown || page.failure !== undefined || source.generation !== page.read.generation) {
+      await this.readAgain(page);
+    }
+  }
+
+  /** Reads in the background, one read at a time. If that fails, the page says that it is outdated. */
+  private async readAgain(page: Page | undefined): Promise<void> {
+    if (page?.reading) {
+      page.reading.isOutdated = true;
+    }
+    if (!page || page.reading) {
+      return;
+    }
+    const { services, tabs } = this;
+    const { connectionId } = page.target;
+    const reading = { isOutdated: true };
+    page.reading = reading;
+    while (reading.isOutdated && tabs.contentOf(connectionId) === page) {
+      reading.isOutdated = false;
+      try {
+        page.read = await this.read(page.target, page.listing, createWindowHost(services, this.closing.signal));
+        page.failure = undefined;
+      } catch (error) {
+        if (!hasCode(error, 'cancelled')) {
+          services.log.error('Reading a history again', error);
+          page.failure = errorSentence(error, services.connections);
+        }
+      }
+      tabs.update(connectionId);
+    }
+    page.reading = undefined;
+  }
+
+  private async act(button: HistoryButton, page: Page): Promise<void> {
+    if (button.id === 'refine') {
+      page.listing = { ...page.listing, ...button[about] };
+      page.read = await this.readWithProgress(page.target, page.listing);
+      page.failure = undefined;
+      this.tabs.update(page.target.connectionId);
+      return;
+    }
+    const row = await this.findReadableRow(page, button[about]);
+    if (!row) {
+      return;
+    }
+    switch (button.id) {
+      case 'openRevision':
+        return openRevision(row);
+      case 'compareWrite':
+        return compareWrite(row);
+      case 'browseWrite':
+        return runAt(commands.browseAtRevision, row, row.written.type === 'put' ? row.written : row.previous);
+      case 'restorePrevious':
+        return runAt(commands.restoreRevision, row, row.previous);
+    }
+  }
+
+  /**
+   * Returns the row with revisions that can be read. Revisions are compacted while the page lists them, so this reads the history
+   * again if necessary. If the row is no longer in it, informs the user and returns undefined.
+   * @throws EtcdscopeError what `requireGeneration` throws.
+   */
+  private async findReadableRow(page: Page, row: RevisionRow): Promise<RevisionRow | undefined> {
+    const { connections } = this.services;
+    const { key, written, previous } = row;
+    requireGeneration(connections, page.target.connectionId, page.read.generation);
+    for (const { connectionId, type, readRevision: revision } of previous ? [written, previous] : [written]) {
+      const reader = await connections.reader(connectionId);
+      if (type === 'put' && (await readPast(reader, key, { revision, keysOnly: true })) === 'compacted') {
+        await this.readAgain(page);
+        const found = page.read.answer.result.rows.find(each => each.written.modRevision === written.modRevision);
+        if (!found) {
+          void showInformationMessage(
+            l10n.t(
+              'Revision {0} was compacted and can no longer be read. It was removed from the history.',
+              numberText(written.modRevision),
+            ),
+          );
+        }
+        return found;
+      }
+    }
+    return row;
+  }
+}
+
+async function runAt(command: string, { key }: RevisionRow, state: RevisionRow['previous']): Promise<void> {
+  if (!state) {
+    void showInformationMessage(l10n.t('The previous value was compacted and can no longer be read.'));
+    return;
+  }
+  await vscode.commands.executeCommand(command, {
+    connectionId: state.connectionId,
+    key,
+    revision: state.readRevision,
+  });
+}
+
+function viewOf({ target, read, failure }: Page): ReportView<HistoryButton> {
+  const view: ReportView<HistoryButton> = {
+    ...read.answer.report,
+    ...historyFrame('changes', { key: target.key }),
+    actions: [{ id: 'refine', label: l10n.t('Refresh'), isRefresh: true, [about]: {} }],
+  };
+  return failure === undefined ? view : { ...view, notice: [l10n.t('Later writes can be missing: {0}', failure)] };
+}
