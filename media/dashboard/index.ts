@@ -130,6 +130,9 @@ function show(view: DashboardView): void {
   placeholders.hidden = view.phase !== 'connecting' || view.quorum !== undefined;
   quorum.show(view.quorum);
   tiles.show(view.tiles);
+  for (const part of [tiles, members]) {
+    part.element.classList.toggle('stale', view.isStale === true);
+  }
   members.show(view);
   charts.notes.show(view.metricsNotes);
   const externalChange = [view.problem ?? '', view.quorum?.sentence ?? ''].join(' ').trim();

@@ -29,7 +29,11 @@ function drawFinder({ id, label }: ReportAction<Button>, act: Act): HTMLElement 
 }
 
 export function drawTasks(tasks: readonly ReportAction<Button>[], act: Act): HTMLElement {
-  return element('div', { class: 'chips' }, ...tasks.map(task => plainButton('chip', task, act)));
+  return element(
+    'div',
+    { class: 'chips' },
+    ...tasks.map(task => plainButton(task.isLink ? 'link' : 'chip', task, act)),
+  );
 }
 
 export function drawLines(lines: readonly ReportLine<Button>[], act: Act): HTMLElement {

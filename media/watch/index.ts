@@ -106,6 +106,7 @@ function show(view: WatchView): void {
   putForm.element.hidden = !isWritable;
   root?.setAttribute('data-vscode-context', pageContext(number, isWritable));
   stateKind = view.state.kind;
+  events.element.classList.toggle('stale', stateKind === 'reconnecting');
   const { text, change, resource, namespace } = view.filter;
   isFiltered = text !== '' || change !== 'all' || resource !== undefined || namespace !== undefined;
   showEmptyText();

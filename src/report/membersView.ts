@@ -134,6 +134,8 @@ export interface DashboardView {
   readonly facts: readonly string[];
   /** The reason why data is missing. */
   readonly problem?: string;
+  /** True if the cluster no longer answers, so that the tiles and the members are the last known ones. */
+  readonly isStale?: boolean;
   readonly quorum?: QuorumView;
   readonly tiles: readonly TileView[];
   readonly members: readonly MemberView[];

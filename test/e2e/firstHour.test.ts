@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { eventually } from '../support/eventually';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
+import { historyRow } from './support/history';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { renewTour, renewWalkthrough } from './support/pictures';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
-import { historyRow, openViewContainer, treeRow } from './support/tree';
+import { openViewContainer, treeRow } from './support/tree';
 
 describe('the first hour, without a cluster', () => {
   const workbench = useWorkbench({
@@ -63,7 +64,6 @@ describe('the first hour, without a cluster', () => {
           () => false,
         );
     });
-    await historyRow(page, '1,198').and(page.locator('.monaco-list:focus .selected')).waitFor();
   });
 
   it('has a walkthrough, which leads to an incident', async () => {

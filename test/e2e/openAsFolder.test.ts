@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { showDeleted } from './support/history';
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from './support/messages';
 import { panelPage } from './support/panel';
@@ -80,11 +81,11 @@ describe('a directory that is opened as a folder', function () {
     await etcd.etcdctl(['put', '/shop/gone', '1']);
     await etcd.etcdctl(['del', '/shop/gone']);
     await openViewContainer(page, 'etcd');
-    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Show Deleted');
+    await showDeleted(treeRow(page, 'Laboratory'));
     await panelPage(page).getByRole('button', { name: 'Restore /shop/gone' }).waitFor();
     await expandRow(treeRow(page, 'Laboratory'));
     await treeRow(page, 'No keys').waitFor();
-    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Show Deleted'));
+    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('History…'));
   });
 
   it('has its keys after the window has reloaded', async () => {

@@ -17,6 +17,7 @@ import {
   startApiServerLookalike,
   startSshServer,
 } from '../support/reach/sshServer';
+import { closeAllEditors } from './support/editor';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
@@ -114,8 +115,8 @@ describe('a cluster that only ssh and kubectl reach', function () {
   it('fetches the write-ahead log for a change that is compacted', async () => {
     const { page, screenshot } = workbench();
     await placeDataDirectory(sshd, etcd);
-    await runCommand(page, 'etcd: What Changed…');
-    await pick(page, 'All History');
+    await closeAllEditors(page);
+    await runCommand(page, 'etcd: History…');
     await panelPage(page).getByRole('button', { name: 'Fetch Write-Ahead Log…' }).click();
     await screenshot('ssh 8 compacted');
     await enterPath(page, sshd.home, 'member.tgz', 'pki');

@@ -48,16 +48,25 @@ const deployment = '/registry/deployments/analytics/collector';
 const deployments = '/registry/deployments/';
 
 /** A capability that is not listed is asked without input. */
-const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in CapabilityName]?: Question } => ({
+const listQuestions = ({
+  earlierRevision = '',
+  isLive,
+}: Subject): { readonly [Name in CapabilityName]?: Question } => ({
   health: { input: { thresholds: patience }, varies: 'numbers' },
   members: { input: { thresholds: patience }, varies: 'numbers' },
   load: { varies: 'rows' },
   get: { input: { key: 'deployments -A' } },
   list: { input: { prefix: deployments } },
   search: { input: { text: 'collector' } },
-  changes: { target: { hasAllHistory: true }, varies: 'rows' },
+  changes: { input: isLive ? { since: '30m' } : {}, command: 'showHistory', varies: 'rows' },
+  deleted: { command: 'showDeletedKeys' },
   why: { input: { key: deployment }, target: { key: bytesFromText(deployment) }, varies: 'rows' },
-  history: { input: { key: deployment }, varies: 'rows' },
+  history: {
+    input: { key: deployment },
+    command: 'showHistory',
+    target: { key: bytesFromText(deployment) },
+    varies: 'rows',
+  },
   blame: { input: { key: deployment }, varies: 'rows' },
   diff: {
     input: { since: earlierRevision },
@@ -89,7 +98,6 @@ const withoutReport: readonly CapabilityName[] = [
   'list',
   'locks',
   'search',
-  'history',
   'blame',
   'wal',
   'watch',

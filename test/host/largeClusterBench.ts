@@ -14,7 +14,7 @@ describe('a large cluster in a window', function () {
   this.timeout(600_000);
   const { endpoint, file, saved } = JSON.parse(process.env.ETCDSCOPE_LARGE ?? '{}');
   const run = vscode.commands.executeCommand;
-  const cluster = { connectionId: 'large', hasAllHistory: true };
+  const cluster = { connectionId: 'large' };
 
   before(async () => {
     const declined = async () => undefined;

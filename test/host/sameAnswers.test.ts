@@ -1,4 +1,5 @@
 /** Each test sends one input through VS Code and through the command line. */
+
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,7 +17,7 @@ import { assertIncludes, eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { ownedObjects } from '../support/ownedObjects';
 import { repositoryRoot } from '../support/repositoryRoot';
-import { showComparison, shownReport, waitForViewText } from './shownParts';
+import { showComparison, shownReport, waitForReportText, waitForViewText } from './shownParts';
 import { answering, closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -206,7 +207,7 @@ describe('a window and a terminal', function () {
       await untilConnected('restored');
       await openFile(abandoned);
       await inWindow(commands.showHistory, { connectionId: 'restored', key });
-      await waitForViewText(views.history, /was not used: it has different writes at the same revisions/);
+      await waitForReportText(/was not used: it has different writes at the same revisions/);
       const history = await jsonInTerminal('history', '/flag', '--from', abandoned, `--endpoints=${etcd.endpoints}`);
       assert.deepEqual([history.writes.length, history.disagreeing], [2, [abandoned]]);
       const earlier = await jsonInTerminal('history', '/flag', '--from', backup, `--endpoints=${etcd.endpoints}`);

@@ -101,6 +101,11 @@ export function shownReport(): AnyReport | undefined {
   return [...pages].findLast(([panel]) => panel.visible)?.[1].view;
 }
 
+/** Waits until the visible report has a text. */
+export async function waitForReportText(pattern: RegExp): Promise<void> {
+  await eventually(`${pattern} in the report`, () => assert.match(JSON.stringify(shownReport() ?? ''), pattern));
+}
+
 /** Asks for the first rows of the list in the visible report, as its page does. */
 export async function shownListRows(): Promise<readonly ListRow[]> {
   const [, page] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
@@ -115,12 +120,16 @@ export function pressButton(label: string | RegExp) {
   return eventually(`the button ${label}`, () => {
     const [, page] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
     const { view = assert.fail('No report is shown.'), send } = page;
-    const inSections = view.sections.flatMap(({ tasks = [], table }) => [
+    const inSections = view.sections.flatMap(({ tasks = [], findings = [], table }) => [
       ...tasks,
       ...(table?.rowActions ?? []),
       ...(table?.rowLinks ?? []),
+      ...(table?.rowButtons?.flat() ?? []),
+      ...findings.flatMap(({ action, nextActions = [] }) => (action ? [action, ...nextActions] : [])),
     ]);
-    const all = [...view.actions, ...(view.verdictActions ?? []), ...inSections].filter(each => each !== null);
+    const all = [...view.actions, ...(view.filters ?? []), ...(view.verdictActions ?? []), ...inSections].filter(
+      each => each !== null,
+    );
     const { id } =
       all.find(each => (typeof label === 'string' ? each.label === label : label.test(each.label))) ??
       assert.fail(all.map(each => each.label).join('\n'));

@@ -16,7 +16,7 @@ export { type CheckView, checkViews, type Wording } from './checks/healthView';
 export { isThresholdName, parseThresholds, type ThresholdProblem } from './checks/thresholdSetting';
 export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';
-export { type ClusterView, clusterView } from './members/dashboardView';
+export { type ClusterView, clusterView, lastKnownView } from './members/dashboardView';
 export { inOrderOfNames, memberKey, memberName } from './members/memberFacts';
 export { membersCapability } from './members/membersCapability';
 export type { KnownMember } from './members/memberView';

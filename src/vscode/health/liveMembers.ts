@@ -9,7 +9,7 @@ import type { Services } from '../shared/services';
 /** Milliseconds between two readings. */
 const pause = 5000;
 
-type Readings = Pick<ClusterKnowledge, 'live' | 'firstAnswers'>;
+type Readings = Pick<ClusterKnowledge, 'live' | 'lastReached' | 'firstAnswers'>;
 
 interface Readers {
   /** Returns false if the Overview of a connection is not visible, which stops its polling. */
@@ -63,7 +63,7 @@ export class LiveMembers implements Disposable {
           }
         };
         const live = await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer });
-        entry.last = { live };
+        entry.last = { live, lastReached: live.quorum ? live : entry.last?.lastReached };
         // The tree and the status bar poll less often, and would look healthy beside this outage.
         if (conditionOf(live).outage && !connections.find(id)?.condition?.outage) {
           void connections.check(id);

@@ -28,7 +28,7 @@ import { Health } from './health';
 import { LiveMembers } from './liveMembers';
 
 /** The number of the user's changes that are listed. */
-const maxChanges = 5;
+const maxChanges = 3;
 
 /** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
 export class Overviews extends DisposableOwner {

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import type { StateView } from '../../protocol/watch';
 import { numberText, numberTexts } from '../../report/messageText';
+import { isSilence, silenceText } from '../../report/silenceText';
 import type { RunState } from './watchRun';
 
 interface StateWords {
@@ -30,7 +31,7 @@ export function stateView(state: RunState, { sentence, summary, now, isEmpty }: 
       return {
         kind: 'reconnecting',
         label: l10n.t('reconnecting ({seconds} s)', { seconds: numberText(seconds) }),
-        detail: sentence(state.error),
+        detail: isSilence(state.error) ? silenceText(state.since) : sentence(state.error),
       };
     }
     case 'ended':

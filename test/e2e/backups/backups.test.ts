@@ -8,6 +8,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { zipOf } from '../../support/zipOf';
+import { showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton, pressNotificationButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -62,7 +63,7 @@ describe('a compressed backup from after a deletion and a compaction', () => {
 
   it('still has the deleted objects, which can be restored', async () => {
     const { page, screenshot } = workbench();
-    await chooseFromContextMenu(row('shop'), 'Show Deleted');
+    await showDeleted(row('shop'));
     // The server may have needed some of the pages since.
     const sentence = panel()
       .getByRole('paragraph')

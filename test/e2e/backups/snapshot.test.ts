@@ -6,20 +6,18 @@ import { gunzipSync } from 'node:zlib';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { activeEditor, waitForEditorText } from '../support/editor';
+import { historyRow } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { notificationTexts, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
-import { clickRow } from '../support/pointer';
-import { pick } from '../support/quickInput';
+import { pick, runCommand } from '../support/quickInput';
 import {
   chooseFromContextMenu,
   expandRow,
   goToDirectory,
-  historyRow,
   openRow,
   openViewContainer,
   treeRow,
-  treeRows,
   treeTexts,
   viewContainerTab,
 } from '../support/tree';
@@ -110,29 +108,28 @@ describe('a snapshot file without a cluster', () => {
   });
 
   it('shows the history of a Deployment, and what a write changed', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await goToDirectory(page, '/registry/deployments/shop/');
-    await chooseFromContextMenu(treeRow(page, 'web'), 'Show History…');
-    await historyRow(page, '911')
-      .filter({ hasText: /kubectl-set: …image nginx:1\.29 → nginx:1\.29\.1/ })
-      .waitFor();
-    await historyRow(page, '1,198').and(page.locator('.selected')).waitFor();
-    await clickRow(historyRow(page, '911'));
+    await chooseFromContextMenu(treeRow(page, 'web'), 'History…');
+    const image = historyRow(page, '911').filter({ hasText: /kubectl-set.*image nginx:1\.29 → nginx:1\.29\.1/ });
+    await image.waitFor();
+    await historyRow(page, '1,198').filter({ hasText: 'restarted' }).waitFor();
+    await checkPage('snapshot history');
+    await image.getByRole('button', { name: 'Compare' }).click();
     await page.locator('.monaco-diff-editor .view-line').filter({ hasText: 'nginx:1.29.1' }).waitFor();
-    await pictures('snapshot history');
-    await expandRow(historyRow(page, '1,198').filter({ hasText: 'restarted' }));
-    // Written within the second of the write before it, so that nothing proves when, and by whom.
+    await panelPage(page).getByRole('button', { name: 'Show Writes of the Status' }).click();
     const newest = historyRow(page, '1,314');
     await newest.filter({ hasText: /status\.availableReplicas \d → 3/ }).waitFor();
-    const times = treeRows(page).filter({ hasText: /kube-controller-manager.+Nov 2\d, \d\d:13:16/ });
+    const times = panelPage(page).getByRole('row', { name: /Nov 2\d, .*:13:16.*kube-controller-manager/ });
     await times.first().waitFor();
-    await clickRow(newest);
+    await newest.getByRole('button', { name: 'Compare' }).click();
     await page.locator('.monaco-diff-editor .view-line').filter({ hasText: 'availableReplicas: 3' }).waitFor();
+    await runCommand(page, 'View: Close Editors in Other Groups');
   });
 
   it('shows the tree at that revision, and comes back', async () => {
     const { page, screenshot } = workbench();
-    await chooseFromContextMenu(historyRow(page, '1,314'), 'Browse at Revision…');
+    await historyRow(page, '1,314').getByRole('button', { name: 'Browse Here' }).click();
     await treeRow(page, 'web').and(page.locator('.selected')).waitFor();
     await page.keyboard.press('Home');
     await treeRow(page, 'snapshot.db').filter({ hasText: 'at revision 1,314' }).waitFor();

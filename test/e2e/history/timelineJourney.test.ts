@@ -40,7 +40,8 @@ describe('the timeline of a rollout that failed', () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'leases').waitFor();
-    await runCommand(page, 'etcd: What Changed…');
+    await runCommand(page, 'etcd: History…');
+    await panel().getByRole('button', { name: 'Choose Span…' }).click();
     await pick(page, 'All History');
     await panel().getByText(cause).first().waitFor();
     await assertAccessible(page);
@@ -63,17 +64,14 @@ describe('the timeline of a rollout that failed', () => {
 
   it('opens the line into its writes, and the first one into its diff', async () => {
     const { page } = workbench();
-    await panel().getByText('What Changed', { exact: true }).first().click();
+    await panel().getByText('History', { exact: true }).first().click();
     // The former page has the same button.
-    await panel().getByRole('heading', { name: 'What Changed', exact: true }).waitFor();
+    await panel().getByRole('heading', { name: 'History', exact: true }).waitFor();
     await panel()
       .getByRole('button', { name: /^Show \d+ Writes$/ })
       .first()
       .click();
-    await panel()
-      .getByRole('button', { name: /^Compare before and after/ })
-      .first()
-      .click();
+    await panel().getByRole('table').getByRole('button', { name: 'Compare' }).first().click();
     await page.getByRole('tab', { name: /^web: \d+ ↔ \d+/ }).waitFor();
     await page.locator('.monaco-diff-editor .editor.modified').getByText('1.9.0-rc1').first().waitFor();
   });
@@ -88,8 +86,7 @@ describe('the timeline of a rollout that failed', () => {
     await treeRow(page, name).filter({ hasText: 'revisions' }).waitFor();
     await treeRow(page, 'clusterroles').waitFor();
     await closeAllEditors(page);
-    await runCommand(page, 'etcd: What Changed…');
-    await pick(page, 'All History');
+    await runCommand(page, 'etcd: History…');
     await panel().getByRole('button', { name: 'Open Audit Log…' }).click();
     await enterPath(page, folder, name);
     await panel()

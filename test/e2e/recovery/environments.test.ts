@@ -3,12 +3,13 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { waitForActiveTab, waitForEditorText } from '../support/editor';
+import { historyRow } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
-import { chooseFromContextMenu, expandRow, historyRow, openViewContainer, treeRow } from '../support/tree';
+import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from '../support/tree';
 
 const values = (environment: string) => ({
   'db/url': `postgres://shop:secret@db.${environment}.shop.internal:5432/shop`,
@@ -102,18 +103,17 @@ describe('environments of an application', () => {
     await expandRow(row('features'));
     await clickRow(row('wishlist').first());
     await waitForActiveTab(page, /^wishlist/);
-    await chooseFromContextMenu(row('wishlist').first(), 'Show History…');
-    // History takes the focus when it selects its newest row, which closes a menu.
-    await page.getByRole('treeitem', { name: /^Revision /, selected: true }).waitFor();
-    await chooseFromContextMenu(historyRow(page, '7'), 'Restore This Revision…');
+    await chooseFromContextMenu(row('wishlist').first(), 'History…');
+    await panelPage(page).getByRole('button', { name: 'Restore Previous…' }).first().click();
     await pressDialogButton(page, 'Restore Key');
-    // The diff behind the question has replaced the editor of the key, which was a preview.
     await waitForActiveTab(page, 'wishlist');
     await waitForEditorText(page, 'staging');
     await screenshot('environments restored');
   });
 
   it('have a history that follows what other clients write', async () => {
+    await chooseFromContextMenu(row('wishlist').first(), 'History…');
+    await historyRow(workbench().page, '7').waitFor();
     const { revision } = await (stores[0] ?? assert.fail()).put(
       bytesFromText('/features/wishlist'),
       bytesFromText('again'),

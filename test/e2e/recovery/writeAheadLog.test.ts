@@ -10,13 +10,14 @@ import { isInNamespace } from '../../../src/core/kubernetes';
 import { describeRegistryKey, registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedEvents, storedKeys } from '../../support/kubernetesA';
+import { showDeleted } from '../support/history';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { renewWalkthrough } from '../support/pictures';
 import { pick, runCommand } from '../support/quickInput';
 import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
-import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
+import { openViewContainer, treeRow } from '../support/tree';
 
 const namespace = 'data-platform';
 
@@ -77,7 +78,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await row('leases').waitFor();
-    await chooseFromContextMenu(row('kubernetes-a'), 'Show Deleted');
+    await showDeleted(row('kubernetes-a'));
     await panel().getByRole('paragraph').getByText('can be in the write-ahead log of a member').waitFor();
     await panel().locator('summary', { hasText: 'Copy the Write-Ahead Log' }).click();
     await panel()

@@ -29,11 +29,6 @@ export function treeRow(page: Page, label: string, under?: { readonly level: num
   return rows.filter({ has: name }).first();
 }
 
-/** The row of the history that has this revision, such as `1,314`. */
-export function historyRow(page: Page, revision: string): Locator {
-  return treeRows(page).and(page.locator(`[aria-label^="Revision ${revision}, "]`));
-}
-
 /** Expands a row that is collapsed. Do not use it for a connection that is connecting: that expands automatically, and a click would collapse it. */
 export async function expandRow(row: Locator): Promise<void> {
   await row.waitFor();

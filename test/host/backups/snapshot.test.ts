@@ -35,6 +35,7 @@ import { skip } from '../../support/skip';
 import { zipOf } from '../../support/zipOf';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { runAudit } from '../encryption/runAudit';
+import { pressButton, reportAfter } from '../shownParts';
 import { closeEditors, openEditor } from '../testCluster';
 import { servicesOver } from '../testServices';
 
@@ -322,24 +323,8 @@ describe('snapshot files', function () {
     const { permissions } = await vscode.workspace.fs.stat(before.uri);
     assert.equal(permissions, vscode.FilePermission.Readonly);
     await vscode.commands.executeCommand(commands.showHistory, { connectionId, key: deploymentKey });
-    const written = {
-      connectionId,
-      type: 'put',
-      modRevision: 1314n,
-      readRevision: 1314n,
-      createRevision: 1n,
-      version: 2n,
-      lease: 0n,
-    };
-    const row = {
-      kind: 'revision',
-      connectionId,
-      key: deploymentKey,
-      revision: 1314n,
-      written,
-      previous: { ...written, modRevision: 1313n, readRevision: 1313n },
-    };
-    await vscode.commands.executeCommand(commands.compareWithPrevious, row);
+    await reportAfter('Show Writes of the Status');
+    await pressButton('Compare');
     await eventually('the diff', () => assertSome(tabs(), ({ label }) => label === 'web (1,313 ↔ 1,314)'));
   });
 

@@ -8,6 +8,7 @@ import { commands } from '../../../src/manifest/commands';
 import { RecentWrites } from '../../../src/vscode/shared/writes/recentWrites';
 import { eventually } from '../../support/eventually';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { pressButton } from '../shownParts';
 import {
   answering,
   closeEditors,
@@ -78,19 +79,12 @@ describe('creating and deleting keys', function () {
     const now = await cluster.put('/history', 'new');
     await run(commands.showHistory, key('/history'));
     await cluster.etcd.etcdctl(['compact', String(now.revision)]);
-    const written = {
-      ...key('/history'),
-      type: 'put',
-      modRevision: revision,
-      readRevision: revision,
-      createRevision: revision,
-      version: 1n,
-    };
     const messages: string[] = [];
     const original = vscode.window.showInformationMessage;
     Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
     try {
-      await run(commands.openRevision, { kind: 'revision', ...key('/history'), revision, written });
+      await pressButton(String(revision));
+      await eventually('the message', () => messages.length > 0);
     } finally {
       Object.assign(vscode.window, { showInformationMessage: original });
     }

@@ -84,9 +84,9 @@ describe('the write-ahead log of a member', function () {
     await closeEditors();
   });
 
-  it('is offered by What Changed for what the cluster has compacted', async () => {
+  it('is offered by History for what the cluster has compacted', async () => {
     await untilConnected('writable');
-    await vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'writable', hasAllHistory: true });
+    await vscode.commands.executeCommand(commands.showHistory, { connectionId: 'writable' });
     assert.match(JSON.stringify((await reportAfter(/^Read Write-Ahead Log/)).sections), /\/lost\/.* deleted/);
     await closeEditors();
   });
@@ -133,12 +133,12 @@ describe('the write-ahead log of a member', function () {
     await closeEditors();
   });
 
-  it('is the only way back to compacted lines, so What Changed asks before it drops them', async function () {
+  it('is the only way back to compacted lines, so History asks before it drops them', async function () {
     for (const name of 'abcdefghijkl') {
       await cluster.put(`/${name}/mode`, 'on');
       await cluster.put(`/${name}/mode`, name);
     }
-    await vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'writable', hasAllHistory: true });
+    await vscode.commands.executeCommand(commands.showHistory, { connectionId: 'writable' });
     await cluster.etcd.etcdctl(['compact', String((await cluster.put('/last', '')).revision)]);
     const { dialogs } = await answering(this, ['Replace Page'], async () => reportAfter('Show More Lines'));
     assert.match(dialogs[0]?.message ?? '', /lose its earlier lines/);

@@ -131,7 +131,7 @@ describe('the keys that a search has kept', function () {
     await Promise.all(['web', 'web-2', 'api-2'].map(name => cluster.put(`${maps}/${name}`, '{}')));
     await cluster.store.delete(bytesFromText(`${maps}/web`));
     await cluster.store.delete(bytesFromText(`${maps}/api-2`));
-    const history = await quickPickOf(this, commands.showHistory, { connectionId: 'writable' });
+    const history = await quickPickOf(this, commands.showKeyHistory, { connectionId: 'writable' });
     history.value = 'cm/web -n shop';
     await eventually('the typed text first', () =>
       assert.match(labelsOf(history).join(), /^Use What Was Typed,.*web-2/),

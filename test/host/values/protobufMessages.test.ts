@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText, hexFromBytes } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
-import { settings, views } from '../../../src/manifest/ids';
+import { settings } from '../../../src/manifest/ids';
 import { assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { acceptUntilEnd } from '../connections/quickInput';
-import { waitForStatus, waitForViewText } from '../shownParts';
+import { waitForReportText, waitForStatus } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from '../testCluster';
 
 /** `id: 7`, `callback_url: staging`. */
@@ -92,7 +92,7 @@ describe('documents of protobuf messages', function () {
     assert.equal(await document.save(), true);
     assert.equal(await stored('/orders/first'), `${order}1801`);
     await vscode.commands.executeCommand(commands.showHistory, document.uri);
-    await waitForViewText(views.history, /state NEW → PAID/);
+    await waitForReportText(/state NEW → PAID/);
   });
 
   it('keep a value of a newer program read-only, until the file has its field', async () => {

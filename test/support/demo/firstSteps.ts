@@ -25,10 +25,10 @@ Choose etcd in the activity bar on the left. No etcd could be started on this ma
 From the command palette (F1):
 
 - **etcd: Search Keys…** and a part of a name. Or expand \`/registry\`, then \`secrets\` and a namespace, and click a Secret.
-- **etcd: Browse at Revision…**: the cluster as it was before.
+- **etcd: History…**: what has changed, and what was deleted.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
 - **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
-- **etcd: Snapshot Status**: revision, size, members and leases.
+- **etcdscope: Open Overview**: revision, size, members and leases.
 
 To write, watch and check the health of members, install etcd, set \`ETCD_BIN\` to the folder that has \`etcd\` and \`etcdctl\`, and
 run \`npm start\` again.

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/overview/clusterSummary';
-import { taskSection } from '../../../src/capabilities/health/overview/overviewTasks';
 import {
   type ClusterKnowledge,
   isHealthOvertaken,
@@ -10,7 +9,6 @@ import {
 import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/overview/savedResults';
 import { encryptionTile, recountedAudit } from '../../../src/capabilities/health/overview/savedTiles';
 import { known } from '../../../src/core/health/healthFacts';
-import { commandList } from '../../../src/manifest/commandList';
 import { knowledge } from '../../support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 
@@ -195,14 +193,6 @@ describe('the Overview', () => {
     const { backup, leftovers } = resultsOf(JSON.parse(JSON.stringify(stored)), place);
     assert.deepEqual([backup?.level, leftovers?.level], ['warning', 'bad']);
     assert.deepEqual(resultsOf(stored, { id: 'a', endpoints: ['http://b:2379'] }), {});
-  });
-
-  it('offers only tasks that are commands', () => {
-    const tasks = (['etcd', 'kine', 'file'] as const).flatMap(subject => taskSection(subject).tasks ?? []);
-    assert.deepEqual(
-      tasks.filter(({ id }) => !(id in commandList)),
-      [],
-    );
   });
 });
 

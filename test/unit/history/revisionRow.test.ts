@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { orderTimes } from '../../../src/capabilities/history/readTimes';
 import {
-  isRevisionRow,
   isStatusRow,
   type RevisionRow,
   revisionRows,
@@ -39,13 +38,6 @@ describe('the rows of a history', () => {
       { ...written('put', 20n), version: 3n },
     ]);
     assert.match(rowWords(row), /writes are missing/);
-  });
-
-  it('are written from other targets', () => {
-    const [row] = revisionRows(target, [written('put', 2n)]);
-    assert.equal(isRevisionRow(row), true);
-    assert.equal(isRevisionRow(target), false);
-    assert.equal(isRevisionRow(undefined), false);
   });
 });
 

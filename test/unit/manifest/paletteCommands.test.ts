@@ -38,8 +38,8 @@ function matchesIn(folders: readonly string[], pattern: RegExp): readonly (reado
 }
 
 describe('the command palette', () => {
-  it('has at most 45 commands; the others are in All Tasks…', () => {
-    assert.ok(paletteCommands.length <= 45, `${paletteCommands.length} commands`);
+  it('has at most 21 commands; the others are in All Tasks…', () => {
+    assert.ok(paletteCommands.length <= 21, `${paletteCommands.length} commands`);
   });
 
   it('is a part of at most 120 commands', () => {
@@ -50,9 +50,9 @@ describe('the command palette', () => {
     const meant = {
       backup: 'Save Snapshot…',
       restore: 'Restore Plan…',
-      rebuild: 'Rebuild Snapshot…',
-      undelete: 'Show Deleted',
-      'who changed': 'Show History…',
+      undelete: 'History…',
+      'what changed': 'History…',
+      'who changed': 'History…',
       members: 'Show Members',
       quota: 'Free Space…',
       'disk full': 'Free Space…',
@@ -72,8 +72,17 @@ describe('the command palette', () => {
     }
   });
 
+  it('has the commissioned tasks', () => {
+    for (const word of ['health check', 'members', 'audit', 'table', 'watch', 'put', 'delete key']) {
+      assert.ok(
+        palette().some(title => title.toLowerCase().includes(word)),
+        word,
+      );
+    }
+  });
+
   it('finds the basics of an etcd without Kubernetes', () => {
-    for (const word of ['lease', 'user', 'role', 'compaction']) {
+    for (const word of ['lease', 'user', 'compact', 'defragment']) {
       assert.ok(
         palette(contextKeys.onlyPlainKeyspaces).some(title => title.toLowerCase().includes(word)),
         word,
@@ -115,6 +124,20 @@ describe('All Tasks…', () => {
         ...Object.fromEntries(conditions.map(each => [each.replace('!', ''), !each.startsWith('!')])),
       };
       assert.equal(offered(context).filter(id => id === commands[name]).length, 1, name);
+    }
+  });
+
+  it('finds History… by each name that its parts had', () => {
+    const { words = '' } = allTasks({}).find(({ title }) => title === 'History…') ?? {};
+    for (const name of [
+      'What Changed',
+      'Show History',
+      'Show Deleted',
+      'Browse at Revision',
+      'Between Two States',
+      'Last Changes',
+    ]) {
+      assert.ok(words.includes(name.toLowerCase()), name);
     }
   });
 

@@ -85,7 +85,7 @@ const factsByCode: Partial<Record<ErrorCode, ErrorFacts>> = {
   'snapshot.damaged': { path: '/backup/etcd.db', unreadablePages: 3, page: 17, reason: 'wrongId' },
 };
 const aboutWindow =
-  /Refresh|the log for|\bEdit |edit the connection|Connect again|the extension|editor|Show Deleted|Export Keys|…"/;
+  /Refresh|the log for|\bEdit |edit the connection|Connect again|the extension|editor|open History|Export Keys|…"/;
 /** These are about the user's own text or wish, and about no cluster. */
 const withoutCluster: readonly ErrorCode[] = [
   'key.invalid',

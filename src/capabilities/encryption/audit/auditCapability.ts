@@ -41,6 +41,7 @@ const input = inputOf({
   etcdPrefixes: field.texts(
     l10n.t('The --etcd-prefix of an API server, such as /registry. Without it, they are searched for.'),
   ),
+  all: field.flag(l10n.t('Also lists the objects, the method, and what the audit does not prove.')),
 });
 
 /** What only a window can give. */

@@ -79,9 +79,10 @@ const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale']
 /** Returns the report of an audit, problems first. A tab also gets bars and the list of all objects. */
 export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportView<AuditButton> {
   const { view, record } = audit;
-  const judgment = [...policySections(audit), ...findingSections(view)];
+  const findings = findingSections(view);
+  const result = { ...resultSection(audit), isFolded: true };
   const details = [
-    resultSection(audit),
+    ...policySections(audit),
     ...objectSections(audit),
     ...earlierSections(audit),
     ...groupSections(view),
@@ -90,12 +91,12 @@ export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportVie
     methodSection(audit),
     proofSection(audit),
     readerSection(audit),
-  ].map(section => ({ ...section, isFolded: true }));
+  ].map(section => ({ ...section, isFolded: true, isOptional: true }));
   const report = {
     title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
     facts: auditFacts(audit),
     verdict: view.verdict,
-    sections: [...judgment, ...details],
+    sections: [...findings, result, ...details],
     actions: [],
   };
   if (medium !== 'tab') {
@@ -107,7 +108,7 @@ export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportVie
     ...tabHeader(record.connection, report.facts, record.configuration?.path),
     ...resultButtons(view),
     takenAt: record.endedAt.getTime(),
-    sections: [...resourceBars(view), ...judgment, ...list, ...groupBars(view), ...details],
+    sections: [...resourceBars(view), ...findings, ...list, ...groupBars(view), result, ...details],
   };
 }
 

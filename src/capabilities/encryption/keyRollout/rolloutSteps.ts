@@ -194,7 +194,7 @@ function removeFinding(facts: RolloutFacts): ReportFinding<RolloutButton> {
         loadedText(file),
         l10n.t(
           'Defragment every member with {command}, so that its file no longer contains values with earlier keys. Then export the report, and choose **Stop Following**.',
-          { command: code('etcd: Defragment…') },
+          { command: '**Defragment…**' },
         ),
       ],
       commands: loadedCommands(facts),

@@ -30,7 +30,7 @@ const input = inputOf({
     'operation',
     'security',
   ),
-  all: field.flag(l10n.t('Also lists the checks that have passed.')),
+  all: field.flag(l10n.t('Also lists the notes, and the checks that have passed.')),
 });
 
 /** The input of a front end that stays connected. */

@@ -122,7 +122,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
   const isPossible = (remedy: AdviceAction) => possibleWithoutQuorum.has(remedy) || facts.quorum?.isProven !== false;
   const urgent = views.filter(({ status }) => status === 'critical' || status === 'warning');
   const shown = new Set<string>();
-  const findings = urgent.map(({ status, found, limit, why, advice, ...view }): ReportFinding => {
+  const findings = urgent.map(({ status, found, limit, why, advice, ...view }, index): ReportFinding => {
     const named = [...membersOf(view).map(memberLine), ...view.items.map(itemLine)];
     // Identical commands are listed once.
     const commandsToShow = (advice.commands ?? []).filter(command => !shown.has(command));
@@ -141,7 +141,7 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       // As one block: the commands build on each other.
       commands: commandsToShow.length === 0 ? [] : [commandsToShow.join('\n')],
       ...actionsOf(view.remedies.filter(isPossible)),
-      ...(alwaysThreatensService(view.id) && { isUrgent: true }),
+      isUrgent: index === 0 || status === 'critical' || alwaysThreatensService(view.id),
     };
   });
   return findings.length === 0 ? [] : [{ title: l10n.t('What Needs Attention'), findings }];
@@ -200,7 +200,7 @@ function noteSection(views: readonly CheckView[]): readonly ReportSection[] {
     }),
   );
   const title = notes.length === 1 ? l10n.t('1 note') : l10n.t('{count} notes', { count: numberText(notes.length) });
-  return findings.length === 0 ? [] : [{ title, isFolded: true, findings }];
+  return findings.length === 0 ? [] : [{ title, isFolded: true, isOptional: true, findings }];
 }
 
 /** Returns the checks without a result, grouped by reason. */

@@ -6,6 +6,7 @@ import { problemText } from '../../../report/errors/problemText';
 import { bytesText, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
+import { readTimeText } from '../members/memberFacts';
 import type { HealthResult } from './healthOutcome';
 import { byName, type Wording } from './healthView';
 import { shareText } from './texts/measureText';
@@ -87,7 +88,8 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
     (figure: (metrics: NonNullable<MemberFacts['metrics']['value']>) => string | undefined): Figure =>
     ({ metrics: { value } }) =>
       value === undefined ? undefined : figure(value);
-  const time = (fact: Fact<number>) => (fact.value === undefined ? undefined : millisecondsText(fact.value));
+  const time = ({ value }: Fact<number>, member: MemberFacts) =>
+    value === undefined ? undefined : readTimeText(value, member);
   return [
     [l10n.t('Reachable'), member => (member.status.problem ? summaryOf(member.status, wording) : l10n.t('yes'))],
     [l10n.t('Role'), ({ role }) => role && roleText(role)],
@@ -98,8 +100,8 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
       l10n.t('Round trip from here'),
       ({ linkRoundTrip }) => (linkRoundTrip === undefined ? undefined : millisecondsText(linkRoundTrip)),
     ],
-    [l10n.t('Linearizable read'), ({ linearizableRead }) => time(linearizableRead)],
-    [l10n.t('Serializable read'), ({ serializableRead }) => time(serializableRead)],
+    [l10n.t('Linearizable read'), member => time(member.linearizableRead, member)],
+    [l10n.t('Serializable read'), member => time(member.serializableRead, member)],
     [l10n.t('Raft term'), status(({ raftTerm }) => numberText(raftTerm))],
     [l10n.t('Raft index'), status(({ raftIndex }) => numberText(raftIndex))],
     [l10n.t('Applied index'), status(({ raftAppliedIndex }) => numberText(raftAppliedIndex))],

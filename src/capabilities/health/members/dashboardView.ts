@@ -3,20 +3,26 @@ import { parseRoute } from '../../../core/base/routeName';
 import { failedMemberStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
 import { judgeMembers } from '../../../core/health/members/judgeMembers';
-import { findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
+import { errorOf, findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
-import { type DashboardView, type HistoryView, type MemberView, maxMembers } from '../../../report/membersView';
+import {
+  type DashboardView,
+  type HistoryView,
+  type MemberView,
+  maxMembers,
+  type QuorumView,
+} from '../../../report/membersView';
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { unusedHostAdvice } from '../../../report/quorumText';
+import { isSilence, silenceText } from '../../../report/silenceText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
-import { localTime } from '../../history/timeSpanTexts';
-import { memberIdText, memberKey, memberName } from './memberFacts';
+import { memberIdText } from './memberFacts';
 import { metricsNotes } from './memberNotes';
-import { findKnown, type KnownMember, maxEndpoints, memberView, noFacts, roleOf, roleText } from './memberView';
+import { findKnown, type KnownMember, memberView, noFacts } from './memberView';
 import { quorumView } from './quorumView';
 import { tilesView } from './tilesView';
 import type { ViewContext } from './viewContext';
@@ -31,14 +37,22 @@ export interface ClusterViewOptions {
   /** What earlier checks have found. */
   readonly known?: readonly KnownMember[];
   readonly history?: HistoryView;
+  /** The last facts of the same cluster in which a member answered. */
+  readonly lastReached?: ClusterFacts | undefined;
 }
 
 /** Returns the view of a cluster's facts. */
 export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, context: ViewContext): ClusterView {
+  const quorum = quorumView(facts, context, options.history, options.known);
+  if (quorum && options.lastReached && isUnanswered(facts)) {
+    const errors = facts.unmatchedEndpoints.map(({ answeredBy }) => errorOf(answeredBy?.problem));
+    return lastKnownView(options.lastReached, errors.every(isSilence) ? undefined : quorum, options, context);
+  }
   const highestIndex = highestOf(facts.members, ({ raftIndex }) => raftIndex);
   const failed = levelOfStatus(failedMemberStatus(facts.members));
-  const quorum = quorumView(facts, context, options.history, options.known);
-  const problem = problemOf(facts, context);
+  const unmatched = unmatchedViews(facts, failed, context);
+  const listProblem = problemOf(facts, context);
+  const problem = unmatched.some(({ notes }) => notes[0]?.text === listProblem) ? undefined : listProblem;
   return {
     facts: headFacts(facts, options, context),
     ...(problem !== undefined && { problem }),
@@ -49,36 +63,62 @@ export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, co
         const known = findKnown(options.known, member);
         return memberView(member, { state, known, highestIndex, failed, isOnly: facts.members.length === 1 }, context);
       }),
-      ...unmatchedViews(facts, options, { failed, context }),
+      ...unmatched,
     ].slice(0, maxMembers),
     metricsNotes: metricsNotes(facts, context),
   };
 }
 
+function isUnanswered({ members, unmatchedEndpoints }: ClusterFacts): boolean {
+  return members.length === 0 && unmatchedEndpoints.every(({ answeredBy }) => answeredBy?.value === undefined);
+}
+
 /**
- * Returns the rows of endpoints that currently lead to no member, with the last known facts of the members that were reachable
- * there.
+ * Returns the view of a cluster that no longer answers: one headline, and the last figures.
+ * @param cause The headline, if more is known than that nothing answers.
  */
-function unmatchedViews(
-  facts: ClusterFacts,
-  { known = [] }: ClusterViewOptions,
-  { failed, context }: { readonly failed: Level; readonly context: ViewContext },
-): readonly MemberView[] {
-  const { members, unmatchedEndpoints } = facts;
+export function lastKnownView(
+  last: ClusterFacts,
+  cause: QuorumView | undefined,
+  options: ClusterViewOptions,
+  context: ViewContext,
+): ClusterView {
+  const { facts, tiles, members } = clusterView(
+    last,
+    { ...options, lastReached: undefined },
+    { ...context, now: last.takenAt },
+  );
+  const silence = { level: 'bad', sentence: silenceText(last.takenAt), detail: '', remedy: 'diagnose' } as const;
+  return {
+    facts,
+    isStale: true,
+    quorum: cause ?? { ...silence, needed: 0, voters: [], learners: [], notes: [] },
+    tiles,
+    members: members.map(member => ({
+      ...member,
+      role: 'unknown',
+      roleText: member.roleText && l10n.t('{role} (last known)', { role: member.roleText }),
+      reach: 'unreachable',
+      reachLevel: 'bad',
+      reachText: l10n.t('Not reachable'),
+      notes: [],
+    })),
+    metricsNotes: [],
+  };
+}
+
+/** Returns the rows of endpoints that lead to no member. A cause that several share is explained in the first one. */
+function unmatchedViews(facts: ClusterFacts, failed: Level, context: ViewContext): readonly MemberView[] {
   const unused = unusedEndpoints(facts);
-  const isSilent =
-    members.length === 0 && unmatchedEndpoints.every(({ answeredBy }) => answeredBy?.value === undefined);
-  const rows = (isSilent ? known : []).map(each => {
-    const urls = new Set(each.member.endpoints.map(({ url }) => url));
-    return { known: each, endpoints: unmatchedEndpoints.filter(({ url }) => urls.has(url)) };
+  const said = new Set<string>();
+  return facts.unmatchedEndpoints.map(each => {
+    const view = unused.includes(each) ? unusedView(each, facts, context) : endpointView(each, failed, context);
+    const notes = view.notes.filter(({ text }) => !said.has(text));
+    for (const { text } of notes) {
+      said.add(text);
+    }
+    return { ...view, notes };
   });
-  const shown = new Set(rows.flatMap(({ endpoints }) => endpoints));
-  return [
-    ...rows.map(row => knownMemberView(row.known, row.endpoints, context)),
-    ...unmatchedEndpoints
-      .filter(each => !shown.has(each))
-      .map(each => (unused.includes(each) ? unusedView(each, facts, context) : endpointView(each, failed, context))),
-  ];
 }
 
 function headFacts(
@@ -157,43 +197,4 @@ function unusedView(endpoint: EndpointFacts, facts: ClusterFacts, context: ViewC
         'All members were found at other addresses. If the member at this one was replaced or removed, edit the connection.',
       );
   return { ...view, notes: [...view.notes, { level: 'warning', text }] };
-}
-
-/**
- * Returns the row of a member while no member is reachable: its identity, and when it was last checked. Figures are omitted,
- * because they would be mistaken for current ones.
- * @param endpoints The endpoints where the member was reachable, with their current results.
- */
-function knownMemberView(
-  { member, checkedAt }: KnownMember,
-  endpoints: readonly EndpointFacts[],
-  context: ViewContext,
-): MemberView {
-  const role = roleText(roleOf(member));
-  const version = member.status.value?.version;
-  const time = checkedAt === undefined ? undefined : localTime(checkedAt, context.now);
-  return {
-    key: memberKey(member),
-    name: memberName(member),
-    id: memberIdText(member.id),
-    endpoints: member.endpoints.slice(0, maxEndpoints).map(({ url }) => shortened(url)),
-    role: 'unknown',
-    roleText: role === '' ? '' : l10n.t('{role} (last known)', { role }),
-    reach: 'unreachable',
-    reachLevel: 'bad',
-    reachText:
-      time === undefined
-        ? l10n.t('Not reachable')
-        : l10n.t('Not reachable; this page last reached it at {time}', { time }),
-    facts: {
-      ...noFacts,
-      ...(version !== undefined &&
-        time !== undefined && {
-          version: { text: shortened(version), detail: l10n.t('Last known at {time}', { time }) },
-        }),
-    },
-    notes: endpoints.flatMap(({ answeredBy }) =>
-      answeredBy?.problem ? [{ level: 'bad' as const, text: problemText(answeredBy.problem, context).sentence }] : [],
-    ),
-  };
 }

@@ -1,6 +1,7 @@
 import { EtcdscopeError } from '../../../core/base/errors';
+import { linkJitter } from '../../../core/etcd/members/roundTrips';
 import type { MemberFacts } from '../../../core/health/healthFacts';
-import { nameText, shortened } from '../../../report/messageText';
+import { millisecondsText, nameText, shortened } from '../../../report/messageText';
 
 /** The maximum length that the protocol of the panel accepts. */
 const maxKeyCharacters = 100;
@@ -58,4 +59,10 @@ export function memberNamed(members: readonly MemberFacts[], text: string): Memb
     });
   }
   return found;
+}
+
+/** Returns the duration of a read. It is the difference of two measurements, so a short one cannot be told from the jitter of the link. */
+export function readTimeText(milliseconds: number, { linkRoundTrip = 0 }: MemberFacts): string {
+  const resolution = Math.max(1, Math.round(linkRoundTrip * linkJitter));
+  return milliseconds < resolution ? `< ${millisecondsText(resolution)}` : millisecondsText(milliseconds);
 }

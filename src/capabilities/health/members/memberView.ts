@@ -8,10 +8,10 @@ import { problemText } from '../../../report/errors/problemText';
 import { describeMemberState } from '../../../report/memberStateText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
 import { bytesText, millisecondsText, numberText, shortened, textLanguage } from '../../../report/messageText';
-import { quantityText, shareText } from '../../../report/quantityText';
+import { shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
 import { localTime } from '../../history/timeSpanTexts';
-import { isRefused, memberIdText, memberKey, memberName } from './memberFacts';
+import { isRefused, memberIdText, memberKey, memberName, readTimeText } from './memberFacts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';
 import { chooseLevel, rateConcerns, type ViewContext } from './viewContext';
@@ -204,11 +204,14 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
         detail: problem ? problemText(problem, context).sentence : l10n.t('Learners do not serve linearizable reads.'),
       }
     : {
-        text: quantityText(read.value, 'milliseconds', textLanguage),
-        detail: l10n.t(
-          'A linearizable read, without the round trip of {0} from this machine',
-          millisecondsText(member.linkRoundTrip ?? 0),
-        ),
+        text: readTimeText(read.value, member),
+        detail:
+          member.linkRoundTrip === undefined
+            ? l10n.t('A linearizable read. It can include a part of the round trip from this machine, which is unknown')
+            : l10n.t(
+                'A linearizable read, without the round trip of {0} from this machine',
+                millisecondsText(member.linkRoundTrip),
+              ),
         ...rateConcerns(read.value, context.thresholds.readLatency),
       };
 }

@@ -4,8 +4,7 @@ import { spaceOf } from '../../../core/health/members/memberSpace';
 import { highestOf } from '../../../core/health/members/quorum';
 import type { TileView } from '../../../report/membersView';
 import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
-import { isRefused, memberIdText, memberName } from './memberFacts';
+import { isRefused, memberIdText, memberName, readTimeText } from './memberFacts';
 import { quotaText } from './quotaText';
 import { rateConcerns, type ViewContext } from './viewContext';
 
@@ -57,7 +56,7 @@ function slowestTile(members: readonly MemberFacts[], { thresholds }: ViewContex
     ? { label, value: '–', detail: l10n.t('no member serves linearizable reads') }
     : {
         label,
-        value: quantityText(slowest.value, 'milliseconds', textLanguage),
+        value: readTimeText(slowest.value, slowest.member),
         detail: l10n.t('linearizable, at {member}', { member: memberName(slowest.member) }),
         ...rateConcerns(slowest.value, thresholds.readLatency),
       };

@@ -12,7 +12,7 @@ import {
 import type { ReportTile, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { isCutOff } from '../../backups/status/statusReport';
-import { finderField, taskSection } from './overviewTasks';
+import { finderField, glanceSections, rareFinding } from './glance';
 import type { ResultsOfCluster } from './savedResults';
 import { encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
 
@@ -38,6 +38,7 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
     upgradesTile(kept, { kubernetes: true, etcd: false }, now),
     leftoversTile(kept, undefined, now),
   ];
+  const findings = tiles.flatMap(tile => rareFinding(tile) ?? []);
   return {
     ...status,
     finder: finderField(),
@@ -46,8 +47,8 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
       { id: 'planRestore', label: l10n.t('Restore…') },
     ],
     sections: [
-      { title: l10n.t('At a Glance'), tiles },
-      taskSection('file'),
+      ...(findings.length > 0 ? [{ title: l10n.t('Needs Attention'), findings, isBrief: true }] : []),
+      ...glanceSections(tiles),
       ...status.sections.map(section => ({ ...section, isFolded: status.verdict.level === 'good' })),
     ],
   };
@@ -68,7 +69,7 @@ function fileTiles({ description, modifiedAt, now }: FileKnowledge): readonly Re
               age: ageText(modifiedAt, now),
               time: dateTimeText(modifiedAt, textLanguage),
             }),
-      actions: [{ id: 'browseAtRevision', label: l10n.t('Browse at Revision…') }],
+      actions: [{ id: 'showHistory', label: l10n.t('Show History') }],
     },
     {
       ...fact,

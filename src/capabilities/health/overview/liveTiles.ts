@@ -9,7 +9,7 @@ import type { MemberState } from '../../../core/health/members/memberState';
 import { hasAlarm } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
 import { describeCorruptAlarm } from '../../../report/memberStateText';
-import { bytesText, millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { bytesText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
@@ -24,6 +24,12 @@ export interface JudgedTile extends ReportTile {
   readonly checks?: readonly CheckId[];
   /** True if the problem can stop the cluster. */
   readonly isThreat?: boolean;
+  /** True if it has nothing to show. */
+  readonly isEmpty?: boolean;
+  /** True for a subject that gets no tile. Only its problem is shown. */
+  readonly isRare?: boolean;
+  /** The links to the checks that have not run. */
+  readonly unchecked?: readonly ReportAction[];
 }
 
 /** The maximum number of members that are drawn. etcd recommends at most seven. */
@@ -63,9 +69,9 @@ export function membersTile(
           detail: '',
           problem: l10n.t('No member is reachable'),
         }
-      : { ...tile, level: 'unknown', figure: l10n.t('Unknown'), detail: '' };
+      : emptyTile(tile);
   }
-  const { members, quorum } = facts;
+  const { quorum } = facts;
   const { voters, reachable, notAsked, isProven } = quorum;
   const isCorrupt = hasAlarm(facts, 'CORRUPT');
   const isMissing = reachable + notAsked < voters || findUnavailable(facts) !== undefined;
@@ -73,15 +79,13 @@ export function membersTile(
     ? describeCorruptAlarm(findOutvoted(facts).map(memberName))
     : describeMembers(facts, quorum);
   const isFine = isProven && !isMissing && !isCorrupt;
-  const reads = members.flatMap(({ linearizableRead }) => linearizableRead.value ?? []);
-  const slowest = l10n.t('slowest read {0}', millisecondsText(Math.max(0, ...reads)));
   const level = isCorrupt ? 'bad' : quorumLevel(facts, quorum, { thresholds: thresholdsWith(thresholds) });
   const isTolerant = level === 'good' && quorum.tolerance > 0;
   return {
     ...tile,
     level,
     figure: l10n.t('{reachable} of {voters} reachable', numberTexts({ reachable, voters })),
-    detail: isTolerant ? `${l10n.t('{0} can fail', numberText(quorum.tolerance))} · ${slowest}` : sentence,
+    detail: isTolerant ? l10n.t('{0} can fail', numberText(quorum.tolerance)) : sentence,
     dots: [...judgeMembers(facts)]
       .filter(([{ isLearner }]) => !isLearner)
       .slice(0, maxDots)
@@ -122,7 +126,7 @@ export function spaceTile(
     )
     .sort((a, b) => b.share - a.share);
   if (!facts || !fullest) {
-    return { ...tile, level: 'unknown', figure: l10n.t('Unknown'), detail: '' };
+    return emptyTile(tile);
   }
   const isFull = hasAlarm(facts, 'NOSPACE');
   const isAssumed = fullest.quotaSource === 'assumed';
@@ -148,4 +152,10 @@ export function spaceTile(
 /** Returns a tile that has its figure, but no verdict yet. */
 function pending(tile: Pick<JudgedTile, 'title' | 'age' | 'actions'>, figure: string): JudgedTile {
   return { ...tile, level: 'unknown', figure, detail: l10n.t('Checking the cluster…') };
+}
+
+/** Returns the tile of a subject about which nothing is known. Its link runs its first action. */
+export function emptyTile(tile: Pick<JudgedTile, 'title' | 'actions' | 'checks'>): JudgedTile {
+  const unchecked = tile.actions.slice(0, 1).map(action => ({ ...action, label: tile.title }));
+  return { ...tile, level: 'unknown', age: '', figure: '', detail: '', isEmpty: true, unchecked };
 }

@@ -9,10 +9,11 @@ import { about, type ButtonAbout, type PlainButton } from '../../../report/butto
 import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
-import { ageText, keysText } from '../../../report/messageText';
+import { ageText, keysText, numberText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import type { ReportAction, ReportFinding, ReportLine, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
+import { isSilence, silenceText } from '../../../report/silenceText';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from '../checks/healthHeadlines';
 import {
@@ -25,8 +26,8 @@ import {
 import { type HealthButton, healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
 import { checkViews, type Wording } from '../checks/healthView';
-import { type JudgedTile, membersTile, spaceTile } from './liveTiles';
-import { finderField, taskSection } from './overviewTasks';
+import { finderField, glanceSections, rareFinding } from './glance';
+import { emptyTile, type JudgedTile, membersTile, spaceTile } from './liveTiles';
 import type { ResultsOfCluster } from './savedResults';
 import { backupTile, encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
 
@@ -54,6 +55,8 @@ export interface ClusterKnowledge {
   readonly outdated?: OutdatedReason | undefined;
   /** The latest state of the members, which is polled while the Overview is visible. */
   readonly live?: ClusterFacts | undefined;
+  /** The last of these states in which a member answered. */
+  readonly lastReached?: ClusterFacts | undefined;
   readonly firstAnswers?: FirstAnswers | undefined;
   readonly kept: ResultsOfCluster;
   /** The writes of this window, newest first. */
@@ -68,6 +71,8 @@ export interface ClusterKnowledge {
 const liveAge = 30_000;
 /** Milliseconds after which the page points out that it does not follow the keys. */
 const recentKeysAge = 120_000;
+/** The number of problems below the headline that leave room for the tiles. */
+const maxListed = 3;
 
 /**
  * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in their tile. The checks
@@ -82,10 +87,9 @@ export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton
   const findings = readFindings(known, report, tiles);
   const head = headline(known, report, findings, tiles);
   const notice = report?.notice ?? oldKeysNotice(known);
-  const subject = state === 'kine' ? 'kine' : 'etcd';
-  const steppingBack = [taskSection(subject), changeSection(known)].map(each => ({ ...each, isDimmed: isBlocked }));
+  const glance = glanceSections(tiles.map(tile => withoutRepetition(tile, findings, head)));
   // If no member is reachable, the sections of the report contain the remedy.
-  const attention = health?.kind === 'unreached' ? (report?.sections ?? []) : attentionSection(known, findings, head);
+  const remedies = health?.kind === 'unreached' ? (report?.sections ?? []) : [];
   return {
     title: name,
     facts: [
@@ -99,9 +103,11 @@ export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton
     finder: finderField(),
     ...head,
     sections: [
-      { title: l10n.t('At a Glance'), tiles: tiles.map(tile => withoutRepetition(tile, findings, head)) },
-      ...attention,
-      ...steppingBack,
+      ...attentionSections(known, [...findings, ...tiles.flatMap(tile => unlistedFinding(tile, findings) ?? [])], head),
+      // No other check can run during an outage.
+      ...glance.filter(section => section.tiles || !isBlocked),
+      ...remedies.map((section, index) => ({ ...section, isFolded: index > 0 })),
+      ...changeSections(known).map(section => ({ ...section, isDimmed: isBlocked })),
     ],
     actions: (report?.actions ?? []).map(action =>
       action.isRefresh ? { ...action, label: l10n.t('Run Health Check') } : action,
@@ -152,15 +158,29 @@ function isHeadline(sentence: string, { verdict, secondVerdict }: Headline): boo
   return [verdict, secondVerdict].some(each => each && withoutPeriod(each.sentence) === withoutPeriod(sentence));
 }
 
-function attentionSection(
+/** Returns the problem of a subject without a tile, unless the health check has found it too, or an outage has made it unimportant. */
+function unlistedFinding(tile: JudgedTile, findings: readonly CheckFinding[]): ReportFinding | undefined {
+  return tile.isDimmed || findings.some(({ check }) => tile.checks?.includes(check)) ? undefined : rareFinding(tile);
+}
+
+function attentionSections(
   { health }: ClusterKnowledge,
-  findings: readonly CheckFinding[],
+  findings: readonly ReportFinding<HealthButton>[],
   head: Headline,
-): readonly ReportSection<HealthButton>[] {
+): readonly ReportSection<OverviewButton>[] {
+  const title = l10n.t('Needs Attention');
   // During an outage, all findings are expanded, so that the remedy is visible without a click.
-  const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
-  const listed = isBrief ? findings.filter(({ title }) => !isHeadline(title, head)) : findings;
-  return listed.length > 0 ? [{ title: l10n.t('Needs Attention'), findings: listed, isBrief }] : [];
+  if (health?.kind === 'examined' && conditionOf(health.facts).outage && findings.length > 0) {
+    return [{ title, findings }];
+  }
+  const others = findings.filter(finding => !isHeadline(finding.title, head));
+  if (others.length === 0) {
+    return [];
+  }
+  const listed = others.slice(0, maxListed).map(finding => ({ ...finding, isUrgent: false }));
+  const label = l10n.t('Show {0} More in Health', numberText(others.length - listed.length));
+  const tasks = others.length > listed.length ? [{ id: 'showHealth', label, isLink: true } as const] : undefined;
+  return [{ title, findings: listed, isBrief: true, tasks }];
 }
 
 /** Leaves only the figure of a tile whose problem is stated elsewhere. */
@@ -216,15 +236,19 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
   // An outage replaces the health check, which can have refuted a good result that was saved earlier.
   const unconfirmed = (tile: JudgedTile): JudgedTile =>
     isBlocked && (tile.level === 'good' || tile.level === 'information') && !(health && storesKubernetes(health))
-      ? { ...dimmed(tile), level: 'unknown', age: '', figure: l10n.t('Unknown'), detail: '' }
+      ? { ...emptyTile(tile), isRare: tile.isRare }
       : dimmed(tile);
   const has = { kubernetes: !health || storesKubernetes(health) !== false, etcd: state !== 'kine' };
   const first = state === 'connected' && !facts && !health ? known.firstAnswers : undefined;
+  const current = spaceTile(facts, age, thresholds, first);
+  const last = current.isEmpty && isBlocked ? known.lastReached : undefined;
+  // An earlier size must not become the headline of an outage.
+  const space = last ? { ...spaceTile(last, ageText(last.takenAt, now), thresholds), isThreat: false } : current;
   return [
     ...(has.etcd ? [aged(membersTile(facts, age, thresholds, first))] : []),
-    dimmed(aged(spaceTile(facts, age, thresholds, first))),
-    ...(has.etcd ? [backupTile(kept, health, now)] : []),
+    dimmed(aged(space)),
     ...(has.kubernetes ? [unconfirmed(encryptionTile(kept, health, now))] : []),
+    ...(has.etcd ? [backupTile(kept, health, now)] : []),
     dimmed(upgradesTile(kept, has, now)),
     ...(has.kubernetes ? [unconfirmed(leftoversTile(kept, health, now))] : []),
   ];
@@ -261,7 +285,12 @@ function headline(
     return { verdict, verdictActions: [connect] };
   }
   if (report && health?.kind === 'unreached') {
-    return { verdict: report.verdict, verdictActions: [diagnose, edit] };
+    const { lastReached } = known;
+    const verdict =
+      lastReached && isSilence(health.error)
+        ? { ...report.verdict, sentence: silenceText(lastReached.takenAt), detail: '' }
+        : report.verdict;
+    return { verdict, verdictActions: [diagnose, edit] };
   }
   if (failure !== undefined) {
     const sentence = l10n.t('The cluster cannot be checked');
@@ -278,7 +307,7 @@ function headline(
     return { verdict: { level: 'information', sentence, detail: '' } };
   }
   if (!worst) {
-    return { verdict: calmVerdict(known, tiles) };
+    return { verdict: calmVerdict(known) };
   }
   const verdictOf = (area: HealthArea) => problemVerdict(problems.filter(problem => problem.area === area));
   const otherArea = worst.area === 'security' ? 'operation' : 'security';
@@ -343,16 +372,13 @@ function problemsOf(findings: readonly CheckFinding[], tiles: readonly JudgedTil
   ];
 }
 
-/** Returns the verdict if no problem is known. It names what nobody has checked. */
-function calmVerdict({ name, health, wording }: ClusterKnowledge, tiles: readonly JudgedTile[]): ReportView['verdict'] {
+/** Returns the verdict if no problem is known. It names the checks without a result. */
+function calmVerdict({ name, health, wording }: ClusterKnowledge): ReportView['verdict'] {
   if (health?.kind !== 'examined') {
     return { level: 'information', sentence: l10n.t('No problem is known'), detail: kineSentence(name) };
   }
   const { notChecked } = health.report;
-  const names = [
-    ...checkViews(health, wording).flatMap(({ id, name }) => (notChecked.includes(id) ? [name] : [])),
-    ...tiles.flatMap(({ level, title }) => (level === 'unknown' ? [title] : [])),
-  ];
+  const names = checkViews(health, wording).flatMap(({ id, name }) => (notChecked.includes(id) ? [name] : []));
   const detail = names.length > 0 ? l10n.t('Not checked: {names}.', { names: names.join(', ') }) : '';
   return goodIfSeen(
     // "Works" does not claim that the members hold the same data, which only a full check finds out.
@@ -367,8 +393,8 @@ function keyCount(health: HealthOutcome | undefined): readonly string[] {
   return count === undefined ? [] : [keysText(count)];
 }
 
-/** Returns the section with the writes of this window. Those of other clients are in the history, which is read only on request. */
-function changeSection({ changes, now }: ClusterKnowledge): ReportSection<OverviewButton> {
+/** Returns the section with the writes of this window. Those of other clients are in History. */
+function changeSections({ changes, now }: ClusterKnowledge): readonly ReportSection<OverviewButton>[] {
   const own = changes.map(
     ({ sentence, at, firstKey, id }): ReportLine<OverviewButton> => ({
       text: sentence,
@@ -376,10 +402,5 @@ function changeSection({ changes, now }: ClusterKnowledge): ReportSection<Overvi
       action: { id: 'undo', label: l10n.t('Undo'), [about]: id },
     }),
   );
-  const action: ReportAction = { id: 'showHistory', label: l10n.t('Show History') };
-  return {
-    title: l10n.t('Last Changes'),
-    ...(changes.length === 0 && { text: [l10n.t('What you change in this window appears here, and can be undone.')] }),
-    lines: [...own, { text: l10n.t('Changes by all clients'), detail: '', action }],
-  };
+  return own.length > 0 ? [{ title: l10n.t('Your Changes'), lines: own }] : [];
 }

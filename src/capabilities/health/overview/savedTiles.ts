@@ -11,7 +11,7 @@ import type { Level } from '../../../report/verdict';
 import { countText } from '../../encryption/audit/atRestState';
 import { concernVerdict } from '../checks/concernVerdict';
 import { type HealthOutcome, keysReadAt } from '../checks/healthOutcome';
-import type { JudgedTile } from './liveTiles';
+import { emptyTile, type JudgedTile } from './liveTiles';
 import type { ResultsOfCluster, SavedCheck } from './savedResults';
 
 const day = 86_400_000;
@@ -30,14 +30,14 @@ export function backupTile(
     { id: 'checkBackups', label: l10n.t('Check Backups') },
     { id: 'saveSnapshot', label: l10n.t('Back Up Now…') },
   ];
-  const tile = { title: l10n.t('Backup'), actions, checks: ['backups'] } as const;
+  const tile = { title: l10n.t('Backups'), actions, checks: ['backups'] } as const;
   const found = health?.kind === 'examined' ? health.facts.backups : undefined;
   const foundAt = health && found && found.status !== 'unknown' ? keysReadAt(health) : 0;
   const isSameFile =
     found?.status === 'ok' && found.newest?.isExamined === false && found.newest.name === backupCheck?.summary;
   if (backupCheck && (isSameFile || backupCheck.at > Math.max(foundAt, now - day))) {
     const level = backupCheck.level === 'bad' ? 'warning' : backupCheck.level;
-    return savedTile(tile, { ...backupCheck, level, summary: undefined }, now, { good: l10n.t('Verified') }, '');
+    return savedTile(tile, { ...backupCheck, level, summary: undefined }, now, l10n.t('Verified'));
   }
   if (found && foundAt > 0) {
     const time = found.newest?.time;
@@ -46,11 +46,7 @@ export function backupTile(
       ? { ...shown, level: 'information', figure: l10n.t('Saved {0}', ageText(time, now)) }
       : { ...shown, level: 'warning', figure: l10n.t('Needs attention') };
   }
-  if (!backup) {
-    const detail = l10n.t('Name the folder of your backups, or schedule some');
-    return { ...tile, level: 'unknown', age: '', figure: l10n.t('Unknown'), detail };
-  }
-  return ownBackupTile(tile, backup, now);
+  return backup ? ownBackupTile(tile, backup, now) : emptyTile(tile);
 }
 
 function ownBackupTile(tile: Pick<JudgedTile, 'title' | 'actions'>, backup: SavedCheck, now: number): JudgedTile {
@@ -97,7 +93,7 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
     return { ...tile, ...countedSecrets(earlier.measured), age: ageText(earlier.foundAt, now) };
   }
   if (!facts || sampled === 0 || isAuditBetter) {
-    const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
+    const saved = savedTile(tile, encryption, now);
     // The sentence about plaintext only repeats the figure.
     return encryption?.summary && saved.level === 'bad' && (plaintext > 0 || sampled === 0)
       ? { ...saved, detail: '' }
@@ -146,25 +142,24 @@ export function upgradesTile(
   now: number,
 ): JudgedTile {
   const checks = [
-    ...(has.kubernetes
-      ? [{ id: 'checkKubernetesUpgrade' as const, name: 'Kubernetes', result: kept.kubernetesUpgrade }]
-      : []),
-    ...(has.etcd ? [{ id: 'checkEtcdUpgrade' as const, name: 'etcd', result: kept.etcdUpgrade }] : []),
-  ];
-  const actions = checks.map(({ id, name }) => ({ id, label: l10n.t('Check {0}…', name) }));
-  const [worst] = checks
-    .flatMap(({ name, result }) => (result ? [{ ...result, sentence: `${name}: ${result.sentence}` }] : []))
+    { id: 'checkKubernetesUpgrade', name: 'Kubernetes', result: kept.kubernetesUpgrade, applies: has.kubernetes },
+    { id: 'checkEtcdUpgrade', name: 'etcd', result: kept.etcdUpgrade, applies: has.etcd },
+  ] as const;
+  const applying = checks.filter(({ applies }) => applies);
+  const [worst] = applying
+    .flatMap(({ id, name, result }) => (result ? [{ ...result, id, sentence: `${name}: ${result.sentence}` }] : []))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level] || a.at - b.at);
-  const isPartial = worst?.level === 'good' && checks.some(({ result }) => !result);
-  const tile = savedTile(
-    { title: l10n.t('Upgrades'), actions },
-    isPartial ? { ...worst, level: 'information', summary: l10n.t('Partly checked') } : worst,
-    now,
-    { good: l10n.t('No obstacle found'), bad: l10n.t('Blocked') },
-    l10n.t('What would break with the next release?'),
-  );
-  // An obstacle to a later upgrade is no emergency.
-  return tile.level === 'bad' ? { ...tile, level: 'warning' } : tile;
+  const actions = worst ? [{ id: worst.id, label: l10n.t('Check Again…') }] : [];
+  const tile = savedTile({ title: l10n.t('Upgrades'), actions }, worst, now);
+  return {
+    ...tile,
+    // An obstacle to a later upgrade is no emergency.
+    level: tile.level === 'bad' ? 'warning' : tile.level,
+    isRare: true,
+    unchecked: applying
+      .filter(({ result }) => !result)
+      .map(({ id, name }) => ({ id, label: l10n.t('{0} Upgrade', name) })),
+  };
 }
 
 /** Shows the last search, unless a later health check has found objects that cannot be listed or deleted. */
@@ -177,42 +172,38 @@ export function leftoversTile(
   const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
   const report = health?.kind === 'examined' && keysReadAt(health) > (leftovers?.at ?? 0) ? health.report : undefined;
   const concern = report?.checks.find(({ id, status }) => tile.checks.some(each => each === id) && isProblem(status));
-  return savedTile(
-    tile,
+  const found =
     report && concern
       ? { ...concernVerdict(concern, { level: 'information', sentence: '', detail: '' }, ''), at: report.takenAt }
-      : leftovers,
-    now,
-    { good: l10n.t('None found') },
-    l10n.t('Which objects does nobody clean up?'),
-  );
+      : leftovers;
+  return { ...savedTile(tile, found, now), isRare: true };
 }
 
 /**
  * Returns the tile of a saved result.
- * @param question What the check would answer, for a tile without a result.
+ * @param goodFigure For a good result whose sentence is too long.
  */
 function savedTile(
   tile: Pick<JudgedTile, 'title' | 'actions' | 'checks'>,
   result: SavedCheck | undefined,
   now: number,
-  figures: { readonly [Of in Level]?: string },
-  question: string,
+  goodFigure?: string,
 ): JudgedTile {
   if (!result) {
-    return { ...tile, level: 'unknown', age: '', figure: l10n.t('Not checked'), detail: question };
+    return emptyTile(tile);
   }
   const { sentence, summary, at } = result;
   const needsAttention = result.level === 'bad' || result.level === 'warning';
   const level: ReportTile['level'] = result.level === 'good' && now - at > maxAge ? 'information' : result.level;
   const age = ageText(at, now);
-  const figure = summary ?? (sentence.length <= maxFigure ? sentence : figures[result.level]);
+  const standIn = result.level === 'good' ? goodFigure : undefined;
+  const figure = summary ?? (sentence.length <= maxFigure ? sentence : standIn);
   return {
     ...tile,
     level,
     age,
     figure: figure ?? (needsAttention ? l10n.t('Needs attention') : l10n.t('Checked')),
-    detail: figure === sentence ? question : sentence,
+    detail: figure === sentence ? '' : sentence,
     ...(needsAttention && { problem: `${withoutPeriod(sentence)} (${tile.title}, ${age})` }),
   };
 }

@@ -4,6 +4,8 @@ import type { EventLoopUtilization } from 'node:perf_hooks';
 const keptMeasurements = 4;
 /** What this process needs to send a request and to decode its answer. */
 const ownMilliseconds = 5;
+/** The share of a round trip by which two of them usually differ. */
+export const linkJitter = 0.1;
 
 /** The bounds of a call's duration, in milliseconds. They differ if this process was busy. */
 interface Measurement {
@@ -40,6 +42,13 @@ export class RoundTrips {
     // If this process was busy during all calls, even the shortest one is longer than the link.
     const longestWait = Math.max(0, ...measurements.map(({ waited }) => waited));
     return Math.min(longestWait, ...measurements.map(({ elapsed }) => elapsed));
+  }
+
+  /** Like {@link to}, but undefined if that is only a lower bound, because this process was busy during all calls. */
+  measured(endpoint: string): number | undefined {
+    const shortest = Math.min(...(this.measurements.get(endpoint) ?? []).map(({ elapsed }) => elapsed));
+    const estimate = this.to(endpoint);
+    return shortest <= estimate * (1 + linkJitter) + 1 ? estimate : undefined;
   }
 
   /** The time that any call takes at least, in milliseconds. */

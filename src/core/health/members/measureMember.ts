@@ -72,8 +72,9 @@ async function timeReads(options: MeasureOptions): Promise<Reads> {
   const first = await (isPolled ? linearizable(options) : withProbe(options, linearizable(options)));
   const isSlow = first.value !== undefined && first.value - access.roundTrips.to(endpoint) > slowMilliseconds;
   const typical = isSlow && !isBrief ? known(await repeatRead(options, first.value)) : first;
-  const linkRoundTrip = access.roundTrips.to(endpoint);
-  const withoutLink = (read: Fact<number>) => (read.problem ? read : known(Math.max(0, read.value - linkRoundTrip)));
+  const link = access.roundTrips.to(endpoint);
+  const linkRoundTrip = access.roundTrips.measured(endpoint);
+  const withoutLink = (read: Fact<number>) => (read.problem ? read : known(Math.max(0, read.value - link)));
   return { linkRoundTrip, serializableRead: withoutLink(serializable), linearizableRead: withoutLink(typical) };
 }
 

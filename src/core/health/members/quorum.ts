@@ -141,7 +141,8 @@ function outageOf({ members, memberList, quorum }: ClusterFacts, unreachable: st
   return new EtcdscopeError('cluster.noLeader', { endpoint, reachable, voters, ...(unreachable && { unreachable }) });
 }
 
-function errorOf(problem: Problem | undefined): EtcdscopeError | undefined {
+/** Returns the error behind the problem of a fact. */
+export function errorOf(problem: Problem | undefined): EtcdscopeError | undefined {
   return problem && problem.code !== 'notAsked' ? new EtcdscopeError(problem.code, problem.facts) : undefined;
 }
 

@@ -209,6 +209,7 @@ function auditStatus(connectionId: string, { level, sentence, summary, at }: Sav
     problems: level === 'warning' || level === 'bad' ? [sentence] : [],
     hasPlaintext: level === 'bad',
     isOutage: false,
+    isCritical: level === 'bad',
     isPartial: true,
     icon: icons[level],
     checkedAt: at,

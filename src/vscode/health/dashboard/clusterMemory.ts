@@ -17,6 +17,7 @@ export class ClusterMemory {
 export class KnownMembers {
   private byKey: ReadonlyMap<string, KnownMember> = new Map();
   private generation: number | undefined;
+  private reached: ClusterFacts | undefined;
 
   /**
    * Returns the members of the cluster that the connection leads to.
@@ -26,12 +27,19 @@ export class KnownMembers {
     return generation === this.generation ? [...this.byKey.values()] : [];
   }
 
+  /** Returns the last facts of that cluster in which a member answered. */
+  lastReached(generation: number | undefined): ClusterFacts | undefined {
+    return generation === this.generation ? this.reached : undefined;
+  }
+
   /**
    * Updates the members, and forgets those that were removed from the cluster. Facts without any member are ignored, because they
    * do not show that.
    */
-  learn({ members, takenAt }: ClusterFacts, generation: number | undefined): void {
+  learn(facts: ClusterFacts, generation: number | undefined): void {
+    const { members, takenAt } = facts;
     if (members.length > 0) {
+      this.reached = members.some(({ status }) => status.value) ? facts : this.lastReached(generation);
       this.generation = generation;
       this.byKey = new Map(
         members.map(member => {

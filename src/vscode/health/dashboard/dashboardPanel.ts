@@ -1,6 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterView, clusterView, memberText, parseThresholds, statusJson } from '../../../capabilities/health';
+import {
+  type ClusterView,
+  clusterView,
+  lastKnownView,
+  memberText,
+  parseThresholds,
+  statusJson,
+} from '../../../capabilities/health';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { EtcdReader } from '../../../core/etcd';
@@ -13,6 +20,7 @@ import { dashboard } from '../../../protocol/dashboard';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { type DashboardView, factLabels, type SampleView } from '../../../report/membersView';
 import { shortened, textLanguage } from '../../../report/messageText';
+import { isSilence } from '../../../report/silenceText';
 import type { Connection } from '../../shared/connections/connection';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { showErrorMessage } from '../../shared/dialogs/dialogs';
@@ -202,20 +210,23 @@ export class DashboardPanel implements Disposable {
 
   private clusterView(): ClusterView {
     const { state, leaderChanges, known } = this.watch;
+    const context = {
+      connections: this.services.connections,
+      now: state.phase === 'live' ? state.facts.takenAt : Date.now(),
+      thresholds: thresholdsWith(parseThresholds(healthThresholds()).changes),
+    };
+    const options = {
+      leaderChanges,
+      intervalSeconds: dashboardIntervalSeconds(),
+      known: known.of(this.generation),
+      history: this.watch.history.view,
+      lastReached: known.lastReached(this.generation),
+    };
     if (state.phase === 'live') {
-      const { connections } = this.services;
-      const context = {
-        connections,
-        now: state.facts.takenAt,
-        thresholds: thresholdsWith(parseThresholds(healthThresholds()).changes),
-      };
-      const options = {
-        leaderChanges,
-        intervalSeconds: dashboardIntervalSeconds(),
-        known: known.of(this.generation),
-        history: this.watch.history.view,
-      };
       return clusterView(state.facts, options, context);
+    }
+    if (state.phase === 'failed' && options.lastReached && isSilence(state.error)) {
+      return lastKnownView(options.lastReached, undefined, options, context);
     }
     const problem = state.phase === 'failed' ? this.failureSentence(state.error) : undefined;
     return { facts: [], tiles: [], members: [], metricsNotes: [], ...(problem !== undefined && { problem }) };

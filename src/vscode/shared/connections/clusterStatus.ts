@@ -7,7 +7,6 @@ import {
   type ClusterSummary,
   isAboutAvailability,
   summaryOfCluster,
-  type Urgency,
 } from '../../../capabilities/health/overview/clusterSummary';
 import {
   type ResultsOfCluster,
@@ -175,7 +174,7 @@ export class ClusterStatus extends DisposableOwner {
     };
     const details = isAboutAvailability(first) || verdicts.length > 1 ? overview : (worst?.command ?? overview);
     this.entry.show({
-      icon: chooseIcon(urgency, worst),
+      icon: chooseIcon(first),
       text,
       tooltip: others.length > 0 ? listTooltip(standings) : tooltipOf(verdicts),
       label: l10n.t('etcd cluster {0}', text),
@@ -186,8 +185,12 @@ export class ClusterStatus extends DisposableOwner {
   }
 }
 
-function chooseIcon(urgency: Urgency, worst: ClusterVerdict | undefined): string {
-  if (urgency === 'outage') {
+function chooseIcon(cluster: RankedCluster): string {
+  const {
+    urgency,
+    verdicts: [worst],
+  } = cluster;
+  if (chooseBackground(cluster) === 'error') {
     return 'error';
   }
   return urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question');

@@ -8,10 +8,15 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { writerKey } from '../../../core/etcd/writerKey';
 import { keyText } from '../../../core/keyspace/keyText';
+import { describeChange } from '../../../core/kubernetes/diff/describeChange';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { binaryLanguage } from '../../../manifest/ids';
+import { withoutCompanions } from '../../../report/changeWords';
 import { quoted } from '../../../report/keyInput';
+import { firstNames, shortened } from '../../../report/messageText';
 import { connectedCluster } from '../../shared/connections/connectedSource';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { confirmByTyping } from '../../shared/dialogs/confirmation';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
@@ -232,7 +237,12 @@ export class FileWriter extends DisposableOwner {
       const write = {
         connectionId: target.connectionId,
         generation,
-        sentence: l10n.t('Saved {0}.', quoted(target.key)),
+        sentence: savedSentence(
+          target.key,
+          result.before?.value,
+          value,
+          etcdPrefixesOf(this.services.connections, target.connectionId),
+        ),
         ...singleWrite(target.key, { before: result.before, value, revision: modRevision }),
       };
       (await this.services.recentWrites()).add(write);
@@ -272,4 +282,22 @@ class StatsAfterSave {
     this.stats.delete(uri);
     return found && found.until > Date.now() ? found.stat : undefined;
   }
+}
+
+/** The number of fields that a message names. */
+const maxNamedFields = 3;
+
+/** Names the changed fields, so that Undo can say what it takes back. It has no values, because the journal stores it. */
+function savedSentence(
+  key: Uint8Array,
+  before: Uint8Array | undefined,
+  after: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): string {
+  const described = describeChange({ key, before, after }, etcdPrefixes, { hidesValues: true });
+  const change = withoutCompanions(described.change);
+  const paths = change.what === 'fields' ? [...new Set(change.fields.map(({ path }) => path))].filter(Boolean) : [];
+  return paths.length === 0
+    ? l10n.t('Saved {0}.', quoted(key))
+    : l10n.t('Saved {0} in {1}.', firstNames(paths, maxNamedFields, shortened), quoted(key));
 }
