@@ -477,7 +477,7 @@ export const commandList = {
   compareWith: {
     title: 'Compare With…',
     icon: 'compare-changes',
-    menus: [keyspace.row('4_audit@2', is('connection')), keyspace.row('4_audit@2', is('prefix'), one)],
+    menus: [keyspace.row('4_audit@2', is('connection')), inSearch('2_compare@1', is('prefix'), one)],
   },
   compareSelected: {
     title: 'Compare Selected',

@@ -96,27 +96,6 @@ function withoutDay(field: FieldChange): FieldChange {
   return day !== undefined && day === dayAfter && before !== after ? { ...field, before, after } : field;
 }
 
-/** The length from which a path would hide its values in the side bar. */
-const longPath = 28;
-/** The last name of a path, with the one before it if it says nothing alone. Of an annotation, the part after its domain. */
-const pathEnd = /[\w-]+(?:\[[^[\]/]*\])?(?:\.(?:value|name|cpu|memory))?$|(?<=\/)[\w.-]+(?=\]$)/;
-
-/** Reduces long paths to their ends: `…image`. */
-export function withPathEnds(change: ValueChange): ValueChange {
-  const shorten = (field: FieldChange): FieldChange => {
-    const end = field.path.length >= longPath ? pathEnd.exec(field.path) : null;
-    return end?.index ? { ...field, path: `…${end[0]}` } : field;
-  };
-  return change.what === 'fields' && !isRestart(change.fields)
-    ? {
-        ...change,
-        fields: change.fields.map(field =>
-          isCompanion(field.path) && !field.path.startsWith('status') ? field : shorten(field),
-        ),
-      }
-    : change;
-}
-
 function fieldsText({ fields, omitted }: FieldChanges): string {
   if (fields.length === 0) {
     return l10n.t('no field changed');

@@ -125,15 +125,14 @@ export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRo
 }
 
 /** Returns what a write has changed, in one line: its value, and its lease. Empty if its value is unknown. */
-export function rowWords(row: RevisionRow, change = row.details?.change, isShort = false): string {
+export function rowWords(row: RevisionRow): string {
   const { details } = row;
   if (row.lacksCreation) {
     return l10n.t('created again and changed; these writes are missing');
   }
   const lease = describeLeaseChange(row);
-  const shown = change && withoutCompanions(change);
-  const value =
-    shown && !(lease && shown.what === 'same') ? changeWords({ change: shown, kind: details?.kind }, isShort) : '';
+  const shown = details?.change && withoutCompanions(details.change);
+  const value = shown && !(lease && shown.what === 'same') ? changeWords({ change: shown, kind: details?.kind }) : '';
   const words = [isRecreated(row) && l10n.t('deleted and created again'), lease, value].filter(Boolean).join(' · ');
   return words && followsGap(row) ? l10n.t('in several writes: {0}', words) : words;
 }

@@ -7,7 +7,7 @@ import { numberText } from '../../report/messageText';
 import { onFirstUse, registerCommand } from '../shared/commandRegistry';
 import { registerReport, registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
-import { isConnectionTarget, isKeyTarget } from '../shared/targets/keyTarget';
+import { isConnectionTarget } from '../shared/targets/keyTarget';
 
 const load = () => import('.');
 
@@ -17,7 +17,7 @@ export function register(services: Services): Disposable {
   void replays.get();
   return vscode.Disposable.from(
     replays,
-    registerCommand(services, commands.showHistory, showHistory),
+    registerCommand(services, commands.showHistory, async target => (await load()).showHistory(target)),
     registerTabs(services, 'revisions', async () => new (await load()).KeyHistories(services), {
       showKeyHistory: (histories, target) => histories.show(target),
     }),
@@ -35,13 +35,6 @@ export function register(services: Services): Disposable {
     registerReport(services, 'whyUnhealthy', 'why', async () => (await load()).whyPage(services)),
     registerCommand(services, commands.openAuditLog, async target => (await load()).openAuditLog(services, target)),
   );
-}
-
-/** Shows the history of a key, a prefix or a connection. Without a target, that of the key in the active editor, if there is one. */
-async function showHistory(given: unknown): Promise<unknown> {
-  const { givenTarget } = await import('../shared/targets/commandTarget');
-  const target = isConnectionTarget(given) ? given : givenTarget(given);
-  return vscode.commands.executeCommand(isKeyTarget(target) ? commands.showKeyHistory : commands.whatChanged, target);
 }
 
 /** Marks the tabs of earlier revisions, also those that VS Code opens and names itself, such as that of a definition. */

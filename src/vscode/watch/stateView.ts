@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { isSilence, silenceText } from '../../capabilities/silenceText';
 import { hasCode } from '../../core/base/errors';
 import type { StateView } from '../../protocol/watch';
 import { numberText, numberTexts } from '../../report/messageText';
-import { isSilence, silenceText } from '../../report/silenceText';
 import type { RunState } from './watchRun';
 
 interface StateWords {
@@ -31,7 +31,7 @@ export function stateView(state: RunState, { sentence, summary, now, isEmpty }: 
       return {
         kind: 'reconnecting',
         label: l10n.t('reconnecting ({seconds} s)', { seconds: numberText(seconds) }),
-        detail: isSilence(state.error) ? silenceText(state.since) : sentence(state.error),
+        detail: isSilence(state.error) ? silenceText(state.since, now) : sentence(state.error),
       };
     }
     case 'ended':

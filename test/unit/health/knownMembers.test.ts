@@ -16,14 +16,21 @@ describe('the dashboard of a cluster of which no member is reachable', () => {
   const viewAfter = (hours: number, generation: number) =>
     clusterView(
       down,
-      { leaderChanges: 0, intervalSeconds: 2, known: known.of(generation) },
+      { leaderChanges: 0, intervalSeconds: 2, known: known.of(generation), lastReached: known.lastReached(generation) },
       { ...context, now: takenAt + hours * 60 * 60 * 1000 },
     );
 
-  it('says when a member was last checked, with the date if that is long ago', () => {
-    const textAfter = (hours: number) => viewAfter(hours, 1).members[0]?.reachText ?? '';
-    assert.match(textAfter(1), /^Not reachable; this page last reached it at \d\d:\d\d:\d\d$/);
-    assert.match(textAfter(48), /^Not reachable; this page last reached it at .*2026/);
+  it('says once since when, with the date if that is long ago', () => {
+    const { quorum, problem, members } = viewAfter(1, 1);
+    assert.match(quorum?.sentence ?? '', /^No answer since \d\d:\d\d:\d\d\./);
+    assert.deepEqual([problem, quorum?.detail, members.flatMap(({ notes }) => notes)], [undefined, '', []]);
+    assert.match(viewAfter(48, 1).quorum?.sentence ?? '', /^No answer since .*2026/);
+  });
+
+  it('keeps the last figures, and does not call a member reachable', () => {
+    const { isStale, tiles, members } = viewAfter(1, 1);
+    assert.ok(isStale && tiles.length > 0);
+    assert.ok(members.every(({ reach, facts }) => reach === 'unreachable' && facts.size.text !== ''));
   });
 
   it('does not show the members from before a restore', () => {

@@ -18,24 +18,37 @@ const healthy = sampleResult([sampleCheck('quorum', 'ok')], { quorum });
 const { takenAt } = healthy.facts;
 const viewOf = (known: Partial<ClusterKnowledge>) => overviewView(knowledge({ health: healthy, ...known }));
 const tileOf = (title: string, known: Partial<ClusterKnowledge>) =>
-  viewOf(known).sections[0]?.tiles?.find(tile => tile.title === title);
+  viewOf(known)
+    .sections.flatMap(({ tiles = [] }) => tiles)
+    .find(tile => tile.title === title);
+const uncheckedOf = (known: Partial<ClusterKnowledge>) =>
+  viewOf(known)
+    .sections.find(({ title }) => title === 'Not Checked')
+    ?.tasks?.map(({ label }) => label);
 const result = (level: SavedCheck['level'], days: number) => ({ level, sentence: 'Found.', at: takenAt - days * day });
 
 describe('the Overview', () => {
   it('is green only for what was checked, and not long ago', () => {
     const levels = [undefined, result('good', 1), result('good', 8), result('warning', 8)].map(
-      leftovers => tileOf('Leftovers', { kept: leftovers ? { leftovers } : {} })?.level,
+      encryption => tileOf('Encryption', { kept: encryption ? { encryption } : {} })?.level,
     );
-    assert.deepEqual(levels, ['unknown', 'good', 'information', 'warning']);
-    assert.equal(tileOf('Upgrades', { kept: { etcdUpgrade: result('good', 0) } })?.level, 'information');
+    assert.deepEqual(levels, [undefined, 'good', 'information', 'warning']);
     assert.equal(tileOf('Members', {})?.level, 'good');
     assert.equal(tileOf('Members', { now: takenAt + day })?.level, 'information');
     assert.equal(tileOf('Members', { state: 'disconnected' })?.level, 'information');
-    assert.match(viewOf({}).verdict.detail, /^Not checked: Backup, Encryption, Upgrades, Leftovers/);
     assert.equal(viewOf({}).verdict.level, 'good');
     assert.equal(viewOf({ health: undefined, live: healthy.facts }).verdict.level, 'information');
     const partial = { ...healthy, report: { ...healthy.report, notChecked: ['quotaUse'] as const } };
     assert.equal(viewOf({ health: partial }).verdict.level, 'information');
+  });
+
+  it('has a link instead of an empty tile, and lists the problem of a subject without a tile', () => {
+    assert.deepEqual(uncheckedOf({}), ['Encryption', 'Backups', 'Kubernetes Upgrade', 'etcd Upgrade', 'Leftovers']);
+    const kept = { etcdUpgrade: result('bad', 0), leftovers: result('warning', 0), encryption: result('good', 0) };
+    assert.deepEqual(uncheckedOf({ kept }), ['Backups', 'Kubernetes Upgrade']);
+    const { verdict, sections } = viewOf({ kept });
+    const stated = [verdict.sentence, ...sections.flatMap(({ findings = [] }) => findings.map(({ title }) => title))];
+    assert.deepEqual(stated.map(text => /Upgrades|Leftovers/.exec(text)?.[0]).sort(), ['Leftovers', 'Upgrades']);
   });
 
   it('points out that a repeated check has not read the keys', () => {
@@ -48,8 +61,8 @@ describe('the Overview', () => {
   });
 
   it('has kept results before any answer, and figures without a verdict after the first ones', () => {
-    const before = { health: undefined, kept: { leftovers: result('good', 1) } };
-    assert.equal(tileOf('Leftovers', before)?.level, 'good');
+    const before = { health: undefined, kept: { encryption: result('good', 1) } };
+    assert.equal(tileOf('Encryption', before)?.level, 'good');
     const firstAnswers = { voters: 3, reachable: 3, size: 2048 };
     const { verdict, sections } = viewOf({ ...before, firstAnswers });
     assert.deepEqual(
@@ -75,7 +88,7 @@ describe('the Overview', () => {
     assert.equal(level, 'warning');
     assert.match(sentence, /^2 of 3 voting members reachable/);
     assert.match(viewOf({ health, live, kept }).secondVerdict?.sentence ?? '', /plaintext/);
-    assert.deepEqual([detail, tileOf('Backup', { health, live, kept })?.level], ['', 'warning']);
+    assert.deepEqual([detail, tileOf('Backups', { health, live, kept })?.level], ['', 'warning']);
   });
 
   it('states each finding once', () => {
@@ -117,10 +130,8 @@ describe('the Overview', () => {
     const kubernetes = { problem: { code: 'cluster.noLeader', facts: {} } } as const;
     const health = { ...healthy, facts: { ...healthy.facts, members, kubernetes } };
     for (const level of ['good', 'bad'] as const) {
-      const kept = { encryption: result(level, 1), leftovers: result(level, 1) };
-      for (const title of ['Encryption', 'Leftovers']) {
-        assert.equal(tileOf(title, { health, kept })?.level, level === 'good' ? 'unknown' : level);
-      }
+      const kept = { encryption: result(level, 1) };
+      assert.equal(tileOf('Encryption', { health, kept })?.level, level === 'good' ? undefined : level);
     }
   });
 
@@ -173,12 +184,9 @@ describe('the Overview', () => {
   });
 
   it('has no members and no backup for kine', () => {
-    const { sections, verdict } = viewOf({ state: 'kine', health: undefined });
-    assert.deepEqual(
-      sections[0]?.tiles?.map(({ title }) => title),
-      ['Space', 'Encryption', 'Upgrades', 'Leftovers'],
-    );
-    assert.match(verdict.detail, /is kine/);
+    const kine = { state: 'kine', health: undefined } as const;
+    assert.deepEqual(uncheckedOf(kine), ['Space', 'Encryption', 'Kubernetes Upgrade', 'Leftovers']);
+    assert.match(viewOf(kine).verdict.detail, /is kine/);
   });
 
   it('keeps the last result of each check, until the endpoints change', () => {

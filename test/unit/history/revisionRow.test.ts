@@ -9,7 +9,6 @@ import {
 } from '../../../src/capabilities/history/revisionRow';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { KeyRevision } from '../../../src/core/keyspace/history/liveHistory';
-import { changeWords, withPathEnds } from '../../../src/report/changeWords';
 
 const target = { connectionId: 'a', key: bytesFromText('/key') };
 
@@ -48,22 +47,6 @@ describe('what a row of the history shows', () => {
       omitted: 0,
       fields: paths.map(path => ({ path, what: 'changed', before: 'a', after: 'b' }) as const),
     }) as const;
-
-  it('is the end of a long path', () => {
-    const container = 'spec.template.spec.containers[web]';
-    const ends = {
-      'spec.replicas': 'spec.replicas',
-      [`${container}.image`]: '…image',
-      [`${container}.env[MODE].value`]: '…env[MODE].value',
-      [`${container}.resources.limits.cpu`]: '…limits.cpu',
-      [`${container}.args[2]`]: '…args[2]',
-      'metadata.annotations[kubernetes.io/change-cause]': '…change-cause',
-      'data[a-long-name-of-a-file.yaml]': 'data[a-long-name-of-a-file.yaml]',
-    };
-    for (const [path, end] of Object.entries(ends)) {
-      assert.equal(changeWords({ change: withPathEnds(changeOf(path)) }), `${end} a → b`);
-    }
-  });
 
   it('is dimmed only for the status of a Kubernetes object', () => {
     const isDimmed = (kind: string | undefined, ...paths: readonly string[]) =>

@@ -17,9 +17,9 @@ import {
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { unusedHostAdvice } from '../../../report/quorumText';
-import { isSilence, silenceText } from '../../../report/silenceText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
+import { isSilence, silenceText } from '../../silenceText';
 import { memberIdText } from './memberFacts';
 import { metricsNotes } from './memberNotes';
 import { findKnown, type KnownMember, memberView, noFacts } from './memberView';
@@ -88,7 +88,12 @@ export function lastKnownView(
     { ...options, lastReached: undefined },
     { ...context, now: last.takenAt },
   );
-  const silence = { level: 'bad', sentence: silenceText(last.takenAt), detail: '', remedy: 'diagnose' } as const;
+  const silence = {
+    level: 'bad',
+    sentence: silenceText(last.takenAt, context.now),
+    detail: '',
+    remedy: 'diagnose',
+  } as const;
   return {
     facts,
     isStale: true,

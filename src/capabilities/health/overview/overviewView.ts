@@ -13,8 +13,8 @@ import { ageText, keysText, numberText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import type { ReportAction, ReportFinding, ReportLine, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
-import { isSilence, silenceText } from '../../../report/silenceText';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import { isSilence, silenceText } from '../../silenceText';
 import { healthHeadlines } from '../checks/healthHeadlines';
 import {
   type HealthOutcome,
@@ -288,7 +288,7 @@ function headline(
     const { lastReached } = known;
     const verdict =
       lastReached && isSilence(health.error)
-        ? { ...report.verdict, sentence: silenceText(lastReached.takenAt), detail: '' }
+        ? { ...report.verdict, sentence: silenceText(lastReached.takenAt, known.now), detail: '' }
         : report.verdict;
     return { verdict, verdictActions: [diagnose, edit] };
   }

@@ -8,6 +8,7 @@ import {
   parseThresholds,
   statusJson,
 } from '../../../capabilities/health';
+import { isSilence } from '../../../capabilities/silenceText';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { EtcdReader } from '../../../core/etcd';
@@ -20,7 +21,6 @@ import { dashboard } from '../../../protocol/dashboard';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { type DashboardView, factLabels, type SampleView } from '../../../report/membersView';
 import { shortened, textLanguage } from '../../../report/messageText';
-import { isSilence } from '../../../report/silenceText';
 import type { Connection } from '../../shared/connections/connection';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { showErrorMessage } from '../../shared/dialogs/dialogs';

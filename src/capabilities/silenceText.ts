@@ -1,8 +1,7 @@
 /** The one line with which a live page says that its cluster has stopped answering. */
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../core/base/errors';
-import { textLanguage } from './messageText';
-import { timeText } from './timeText';
+import { localTime } from './history/timeSpanTexts';
 
 /** Returns true if nothing has answered. Any other error has a cause that is worth its own sentence. */
 export function isSilence(error: unknown): boolean {
@@ -10,6 +9,6 @@ export function isSilence(error: unknown): boolean {
 }
 
 /** @param since The time of the last answer, in milliseconds since 1970. */
-export function silenceText(since: number): string {
-  return l10n.t('No answer since {0}. Check the network and the members. Retrying…', timeText(since, textLanguage));
+export function silenceText(since: number, now: number): string {
+  return l10n.t('No answer since {0}. Check the network and the members. Retrying…', localTime(since, now));
 }
