@@ -313,7 +313,11 @@ function drawTable(
       'tr',
       {},
       rowLinks[row]
-        ? element('th', { attributes: { scope: 'row' } }, drawLink(rowLinks[row]))
+        ? element(
+            'th',
+            { attributes: { scope: 'row', class: numbers.includes(0) ? 'number' : undefined } },
+            drawLink(rowLinks[row]),
+          )
         : cell('th', 'row')(name, 0),
       ...values.map((value, index) => cell('td', undefined)(value, index + 1)),
       ...rowActions.slice(row, row + 1).map(action => {

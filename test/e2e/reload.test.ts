@@ -212,17 +212,21 @@ describe('a reload of the window', function () {
     const link = (name: string) =>
       panel().getByRole('navigation', { name: 'Pages' }).getByRole('link', { name, exact: true });
     const member = panel().locator('.member[data-reach="reachable"]');
+    const openAccess = async () => {
+      await panel().getByRole('navigation', { name: 'Pages' }).getByText('More').click();
+      await link('Access').click();
+    };
     const count = await page.locator('.tab').count();
-    await link('Access').click();
+    await openAccess();
     await page.locator('.tab', { hasText: 'Access: kubernetes-a' }).waitFor();
     await link('Back to Members').waitFor();
     await screenshot('reload pages');
     await link('Back to Members').press('Alt+ArrowLeft');
     await member.waitFor();
-    await link('kubernetes-a').press('Enter');
+    await link('Overview').press('Enter');
     await link('Back to Members').click();
     await member.waitFor();
-    await link('Access').click();
+    await openAccess();
     await panel().locator('h1', { hasText: 'Access' }).waitFor();
     assert.equal(await page.locator('.tab').count(), count);
     await reload();

@@ -79,6 +79,8 @@ interface HistorySubject {
   /** Files that can have older revisions. */
   readonly files: readonly Source[];
   readonly describe: typeof describeChange;
+  /** The details that an earlier read of the same cluster has found, by revision. It receives the new ones. */
+  readonly known?: Map<string, RevisionDetails>;
 }
 
 type Listing = Pick<ShapeType<typeof input>, 'all' | 'limit' | 'skip'>;
@@ -113,7 +115,7 @@ export const historyCapability: Capability<'keyspace', HistoryInput, History, Hi
 export async function readHistory(source: Source, input: HistoryInput, context: RunContext): Promise<History> {
   const { signal = new AbortController().signal, decrypt } = context;
   const isForTab = 'tab' in input;
-  const { key, files, describe } = isForTab ? input.tab : await openSubject(input, context);
+  const { key, files, describe, known } = isForTab ? input.tab : await openSubject(input, context);
   const { revisions, revision, end, ...unused } = await keyHistory(source, key, { files, signal });
   const isInFile = revisions.map(({ connectionId }) => connectionId !== source.configuration.id);
   const notes = [...unusedFileNotes(unused)];
@@ -122,6 +124,9 @@ export async function readHistory(source: Source, input: HistoryInput, context: 
     notes.push(await unusedFileText(source, files[0]));
   }
   const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
+  for (const row of all) {
+    row.details = known?.get(nameWrite(row));
+  }
   const open = async (_target: unknown, value: Uint8Array) => ({
     plaintext: (await decrypt?.({ key, value })) ?? value,
   });
@@ -139,6 +144,13 @@ export async function readHistory(source: Source, input: HistoryInput, context: 
   const shown = input.all ? all : [...foldStatus(all).keys()];
   const rows = await collectPage(shown, input);
   await readDetails(rows.items);
+  // Only the current rows are kept, which bounds the map.
+  known?.clear();
+  for (const row of all) {
+    if (row.details) {
+      known?.set(nameWrite(row), row.details);
+    }
+  }
   correctOrigins(source, all);
   await readTimes(source.reader, rows.items, signal, !isForTab);
   await readUsers(rows.items, source.etcdPrefixes, context);
@@ -174,6 +186,10 @@ export async function readHistory(source: Source, input: HistoryInput, context: 
     rows: rows.items,
     fileNames: new Map(files.map(({ configuration }) => [configuration.id, configuration.name])),
   };
+}
+
+function nameWrite({ written, previous }: RevisionRow): string {
+  return [written.connectionId, written.modRevision, previous?.connectionId, previous?.modRevision].join(' ');
 }
 
 async function openSubject({ key, from }: ShapeType<typeof input>, context: RunContext): Promise<HistorySubject> {

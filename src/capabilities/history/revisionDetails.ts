@@ -10,7 +10,10 @@ import type { AtRestValues } from '../encryption/atRest/atRestValues';
 import { followsGap, type RevisionDetails, type RevisionRow, type SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */
-const maxRows = 500;
+const maxRows = 2000;
+
+/** The number of values that are requested at once, so that a distant cluster does not cost a round trip for each. */
+const batchSize = 16;
 
 /** Maximum size of all values that are read for one history, in bytes. */
 const maxBytes = 16 * 1024 * 1024;
@@ -57,18 +60,25 @@ export async function readRevisionDetails(
     const { plaintext } = await atRest.open(target, value, { signal, budget });
     return { stored: value, plaintext };
   };
-  let known: { readonly of: SourcedRevision; readonly value: ReadValue } | undefined;
-  for (const row of rows.filter(({ written }) => written.type === 'put').slice(0, maxRows)) {
-    const { written, previous } = row;
-    const after = known?.of === written ? known.value : await read(row, written);
-    const before = after && previous && bytes <= maxBytes ? await read(row, previous) : undefined;
-    known = previous && before && { of: previous, value: before };
-    if (after) {
-      const { origin, ...details } = detailsOf(row, before, after, describe, etcdPrefixes);
-      row.details = { ...details, ...(origin && !followsGap(row) && { origin }) };
+  const puts = rows.filter(({ written }) => written.type === 'put').slice(0, maxRows);
+  let values = new Map<SourcedRevision | undefined, ReadValue | undefined>();
+  for (let start = 0; start < puts.length && bytes <= maxBytes; start += batchSize) {
+    const batch = puts.slice(start, start + batchSize);
+    const wanted = new Map<SourcedRevision, RevisionRow>();
+    for (const row of batch) {
+      wanted.set(row.written, row).set(row.previous ?? row.written, row);
     }
-    if (bytes > maxBytes) {
-      return;
+    const known = values;
+    const reads = [...wanted].map(
+      async ([revision, row]) => [revision, known.get(revision) ?? (await read(row, revision))] as const,
+    );
+    values = new Map(await Promise.all(reads));
+    for (const row of batch) {
+      const after = values.get(row.written);
+      if (after) {
+        const { origin, ...details } = detailsOf(row, values.get(row.previous), after, describe, etcdPrefixes);
+        row.details = { ...details, ...(origin && !followsGap(row) && { origin }) };
+      }
     }
   }
 }

@@ -38,7 +38,7 @@ export interface RevisionRow extends ConnectionKey {
   /** True for a creation whose recorded time nothing confirms. Added with the times. */
   canBeRestore?: boolean;
   /** Added by `readRevisionDetails`. */
-  details?: RevisionDetails;
+  details?: RevisionDetails | undefined;
   /** When it was written, if that is known and the value does not show it. Added with the details. */
   time?: TimeSpan | undefined;
   /** Added with the details, if there is an audit log. */

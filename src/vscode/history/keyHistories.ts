@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Answer } from '../../capabilities/answer';
@@ -7,6 +8,7 @@ import {
   type HistoryButton,
   type HistoryInput,
   historyCapability,
+  type RevisionDetails,
   type RevisionRow,
 } from '../../capabilities/history';
 import { type Host, runCapability } from '../../capabilities/runCapability';
@@ -40,6 +42,8 @@ interface ReadHistory {
   readonly answer: Answer<HistoryInput, History, HistoryButton>;
   /** See `Connection.generation`. */
   readonly generation: number | undefined;
+  /** See `HistorySubject.known`. */
+  readonly known: Map<string, RevisionDetails>;
 }
 
 /** The page of one key. Its fields change while it follows the key. */
@@ -52,6 +56,10 @@ interface Page {
   /** Set while it is read again. `isOutdated` if the key has changed once more in the meantime. */
   reading?: { isOutdated: boolean } | undefined;
 }
+
+/** A read replays history on the member, so the page rests several times as long as one took, up to `maxRest` milliseconds. */
+const restFactor = 5;
+const maxRest = 30_000;
 
 /** The page History for one key. It follows the writes of other clients while it is visible. */
 export class KeyHistories extends DisposableOwner {
@@ -81,7 +89,11 @@ export class KeyHistories extends DisposableOwner {
       { dispose: () => this.closing.abort() },
       this.tabs.onDidChangeVisibleTabs(() => this.follow()),
       connections.onDidChangeState(() => this.follow()),
-      atRest.onDidChange(id => void this.readAgain(this.tabs.contentOf(id))),
+      atRest.onDidChange(id => {
+        const page = this.tabs.contentOf(id);
+        page?.read.known.clear();
+        void this.readAgain(page);
+      }),
       keyChanges.event(({ connectionId, ...range }) => {
         const page = this.tabs.contentOf(connectionId);
         if (page && isInRange(page.target.key, range)) {
@@ -128,14 +140,15 @@ export class KeyHistories extends DisposableOwner {
     return withWindowHost(this.services, title, host => this.read(target, listing, host));
   }
 
-  private async read(target: KeyTarget, listing: Listing, host: Host): Promise<ReadHistory> {
+  private async read(target: KeyTarget, listing: Listing, host: Host, earlier?: ReadHistory): Promise<ReadHistory> {
     const { connections } = this.services;
     try {
       const source = await connectedSource(connections, target.connectionId);
       const files = otherFiles(connections, target.connectionId);
-      const tab = { key: target.key, files, describe: await loadDescribeChange(source.etcdPrefixes) };
+      const known = earlier && earlier.generation === source.generation ? earlier.known : new Map();
+      const tab = { key: target.key, files, known, describe: await loadDescribeChange(source.etcdPrefixes) };
       const answer = await runCapability(historyCapability, source, { ...listing, tab }, host);
-      return { answer, generation: source.generation };
+      return { answer, generation: source.generation, known };
     } catch (error) {
       throw errorAbout(error, target);
     }
@@ -166,12 +179,18 @@ export class KeyHistories extends DisposableOwner {
     }
     const { services, tabs } = this;
     const { connectionId } = page.target;
+    const { signal } = this.closing;
     const reading = { isOutdated: true };
     page.reading = reading;
-    while (reading.isOutdated && tabs.contentOf(connectionId) === page) {
+    while (reading.isOutdated && !signal.aborted && tabs.contentOf(connectionId) === page) {
       reading.isOutdated = false;
+      const started = performance.now();
       try {
-        page.read = await this.read(page.target, page.listing, createWindowHost(services, this.closing.signal));
+        const { listing } = page;
+        const read = await this.read(page.target, listing, createWindowHost(services, signal), page.read);
+        // The user can have asked for more rows in the meantime.
+        reading.isOutdated ||= listing !== page.listing;
+        page.read = listing === page.listing ? read : page.read;
         page.failure = undefined;
       } catch (error) {
         if (!hasCode(error, 'cancelled')) {
@@ -180,16 +199,22 @@ export class KeyHistories extends DisposableOwner {
         }
       }
       tabs.update(connectionId);
+      const rest = Math.min(maxRest, restFactor * (performance.now() - started));
+      await sleep(rest, undefined, { signal }).catch(() => undefined);
     }
     page.reading = undefined;
+  }
+
+  private async refresh(page: Page): Promise<void> {
+    page.read = await this.readWithProgress(page.target, page.listing);
+    page.failure = undefined;
+    this.tabs.update(page.target.connectionId);
   }
 
   private async act(button: HistoryButton, page: Page): Promise<void> {
     if (button.id === 'refine') {
       page.listing = { ...page.listing, ...button[about] };
-      page.read = await this.readWithProgress(page.target, page.listing);
-      page.failure = undefined;
-      this.tabs.update(page.target.connectionId);
+      await this.refresh(page);
       return;
     }
     const row = await this.findReadableRow(page, button[about]);
@@ -220,7 +245,7 @@ export class KeyHistories extends DisposableOwner {
     for (const { connectionId, type, readRevision: revision } of previous ? [written, previous] : [written]) {
       const reader = await connections.reader(connectionId);
       if (type === 'put' && (await readPast(reader, key, { revision, keysOnly: true })) === 'compacted') {
-        await this.readAgain(page);
+        await this.refresh(page);
         const found = page.read.answer.result.rows.find(each => each.written.modRevision === written.modRevision);
         if (!found) {
           void showInformationMessage(

@@ -178,8 +178,8 @@ describe('proving encryption at rest', () => {
         .locator('.part.statusbar .statusbar-item')
         .filter({ hasText: /kubernetes-a: .+ plaintext/ })
         .click();
-      await panel().getByRole('button', { name: 'Copy Summary' }).waitFor();
-      await page.locator('.tabs-container .tab').filter({ hasText: 'Encryption: kubernetes-a' }).click();
+      await panel().getByRole('button', { name: 'Find an object' }).waitFor();
+      await panel().getByRole('link', { name: 'Encryption', exact: true }).click();
       await rowCount(1).waitFor();
     });
 

@@ -5,7 +5,7 @@ import { eventually } from '../../support/eventually';
 import { putKubernetesKeys } from '../../support/overviewKnowledge';
 import { useWorkbench } from '../support/journey';
 import { pressDialogButton } from '../support/messages';
-import { panelPage, waitForFit } from '../support/panel';
+import { panelPage, visibleWebview, waitForFit } from '../support/panel';
 import { pick, quickInput } from '../support/quickInput';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
@@ -24,7 +24,7 @@ describe('the Overview of one of several clusters', () => {
   });
 
   const workbench = useWorkbench(() => ({
-    size: { width: 1440, height: 1100 },
+    size: { width: 1440, height: 900 },
     settings: {
       'etcdscope.connections': ['production', 'staging', 'lab'].map(name => ({ name, endpoints: etcd.endpoints })),
     },
@@ -60,27 +60,35 @@ describe('the Overview of one of several clusters', () => {
     await undo.waitFor({ state: 'detached' });
   });
 
-  it('opens the page of a tile in the same tab, and keeps its result', async () => {
+  it('fits one screen, and keeps the result of a check that it has offered', async () => {
     const { page, checkPage } = workbench();
-    await tile('Leftovers').getByText('Not checked').waitFor();
-    await tile('Leftovers').getByRole('button').press('Enter');
+    const link = overview().getByRole('button', { name: 'Leftovers', exact: true });
+    await link.press('Enter');
     await overview().getByRole('link', { name: 'Back to Overview' }).click();
-    await tile('Leftovers')
-      .getByText(/just now|ago/)
-      .waitFor();
+    await overview().getByRole('button', { name: 'etcd Upgrade' }).waitFor();
+    await link.waitFor({ state: 'detached' });
     assert.deepEqual(await page.locator('.tab').allTextContents(), ['Overview: production']);
+    const html = overview().locator('html');
+    assert.ok(await html.evaluate(({ scrollHeight, clientHeight }) => scrollHeight <= clientHeight));
     await checkPage('overview');
   });
 
-  it('checks again when the button of a tile is pressed again', async () => {
-    await etcd.etcdctl([
-      'put',
-      '/registry/configmaps/vanished/settings',
-      '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"settings","namespace":"vanished"}}',
-    ]);
-    await tile('Leftovers').getByRole('button').press('Enter');
-    await overview().getByText('vanished').first().waitFor({ state: 'attached' });
-    await overview().getByRole('link', { name: 'Back to Overview' }).click();
+  it('has the same strip on each page, and moves one to the side', async () => {
+    const { page } = workbench();
+    const strip = overview().getByRole('navigation', { name: 'Pages' });
+    const names = ['Overview', 'Members', 'Health', 'Encryption', 'History', 'Space', 'Backups'];
+    for (const name of ['History', 'Health', 'Members']) {
+      await strip.getByRole('link', { name, exact: true }).click();
+      await strip.locator('[aria-current]', { hasText: name }).waitFor();
+      assert.deepEqual(await strip.locator(':scope > .page').allTextContents(), names);
+      assert.deepEqual(await page.locator('.tab').allTextContents(), [`${name}: production`]);
+    }
+    await strip.getByText('More').click();
+    await strip.getByRole('link', { name: 'Open to the Side' }).click();
+    await page.getByRole('tab', { name: 'Health: production' }).waitFor();
+    await page.getByRole('tab', { name: 'Members: production' }).getByRole('button', { name: 'Close' }).click();
+    await eventually('one page', async () => assert.equal(await page.locator(visibleWebview).count(), 1));
+    await strip.getByRole('link', { name: 'Overview', exact: true }).click();
   });
 
   it('finds an object by what was typed into its field', async () => {

@@ -117,7 +117,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
 
   it('comes back with everything in it', async () => {
     const { page, screenshot } = workbench();
-    await page.getByRole('tab', { name: 'Deleted: kubernetes-a' }).click();
+    await page.getByRole('tab', { name: 'History: kubernetes-a' }).click();
     await restoreButton().click();
     const returning = objects.filter(each => !isLeftToControllers(each));
     assert.match(await dialogText(page), new RegExp(`^Restore ${returning.length} keys\\?`));

@@ -76,10 +76,10 @@ describe('the write-ahead log of a member', function () {
     await untilConnected('writable');
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: connectionId() });
     const activeTab = () => vscode.window.tabGroups.activeTabGroup.activeTab?.label ?? '';
-    await eventually('the page of the log', () => assert.match(activeTab(), /^Deleted: /));
+    await eventually('the page of the log', () => assert.match(activeTab(), /^History: /));
     offered = [];
     await vscode.commands.executeCommand(commands.showDeletedKeys);
-    await eventually('the page of the cluster', () => assert.equal(activeTab(), 'Deleted: Writable'));
+    await eventually('the page of the cluster', () => assert.equal(activeTab(), 'History: Writable'));
     assert.ok(offered.includes('Writable') && offered.length > 1, String(offered));
     await closeEditors();
   });

@@ -109,9 +109,7 @@ export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton
       ...remedies.map((section, index) => ({ ...section, isFolded: index > 0 })),
       ...changeSections(known).map(section => ({ ...section, isDimmed: isBlocked })),
     ],
-    actions: (report?.actions ?? []).map(action =>
-      action.isRefresh ? { ...action, label: l10n.t('Run Health Check') } : action,
-    ),
+    actions: report ? [{ id: 'runHealthCheck', label: l10n.t('Run Health Check'), isRefresh: true }] : [],
   };
 }
 

@@ -28,7 +28,11 @@ export function timelineReport(timeline: Timeline, medium?: Medium): ReportView<
   if (medium !== 'tab') {
     return wholeTimeline(timeline);
   }
-  const view = whatChangedView(timeline, { timeText: localTime, actionsOf: line => lineActions(timeline, line) });
+  const view = whatChangedView(timeline, {
+    timeText: localTime,
+    actionsOf: line => lineActions(timeline, line),
+    unfold: { ...showMoreLines(), isLink: true },
+  });
   const tasks = listTasks(timeline);
   return {
     ...view,
@@ -51,12 +55,15 @@ function listActions({ focus, files }: Timeline): readonly ReportAction<Timeline
   return actions;
 }
 
+function showMoreLines(): ReportAction<TimelineButton> {
+  return { id: 'refine', label: l10n.t('Show More Lines'), [about]: { limit: moreLines, all: true } };
+}
+
 function listTasks(timeline: Timeline): readonly ReportAction<TimelineButton>[] {
-  const { lines, omittedLines, folded, isUnfolded, hasAuditLog, focus, filters } = timeline;
+  const { lines, omittedLines, folded, hasAuditLog, focus, filters } = timeline;
   const tasks: ReportAction<TimelineButton>[] = [];
-  const canShowMore = isUnfolded ? omittedLines > 0 && lines.length < moreLines : omittedLines + folded.count > 0;
-  if (canShowMore) {
-    tasks.push({ id: 'refine', label: l10n.t('Show More Lines'), [about]: { limit: moreLines, all: true } });
+  if (omittedLines > 0 && folded.count === 0 && lines.length < moreLines) {
+    tasks.push(showMoreLines());
   }
   if (filters.length > 0) {
     tasks.push({ id: 'showHistory', label: l10n.t('Show Changes of All Keys') });

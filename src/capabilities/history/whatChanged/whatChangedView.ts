@@ -76,6 +76,8 @@ export type TimelineButton =
 
 interface TimelineViewOptions {
   readonly timeText?: (time: number) => string;
+  /** The button of the line that counts the changes without recorded trouble. */
+  readonly unfold?: ReportAction<TimelineButton>;
   /** A line with a button does not name its key. */
   readonly actionsOf?: (line: TimelineLine) => readonly ReportAction<TimelineButton>[];
 }
@@ -105,7 +107,7 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
   };
   const findings = [
     ...lines.map(line => findingOf(timeline, line, timeText, look.actionsOf?.(line) ?? [])),
-    ...(folded.count > 0 ? [foldedFinding(timeline)] : []),
+    ...(folded.count > 0 ? [{ ...foldedFinding(timeline), ...(look.unfold && { action: look.unfold }) }] : []),
   ];
   const unexplained = problems.filter(({ isExplained }) => !isExplained);
   const sections: readonly (ReportSection<TimelineButton> | false)[] = [

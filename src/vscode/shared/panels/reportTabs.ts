@@ -108,7 +108,9 @@ interface ShownView<Own extends Button> {
   /** What the view was made from. Two results can look the same, and still differ in what their buttons are about. */
   readonly content: unknown;
   readonly json: string;
-  /** Counts the different views of a tab. */
+  /** The JSON of the parts that can have buttons. */
+  readonly parts: string;
+  /** Counts the changes of these parts. */
   readonly version: number;
   readonly buttons: OfferedButtons<Own>;
 }
@@ -285,9 +287,12 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
     const view = this.viewOf(entry);
     const json = JSON.stringify(view);
     const isSame = shown?.json === json && shown.content === tab.content;
-    const version = (shown?.version ?? 0) + Number(!isSame);
+    // A new revision in the heading of a live page must not make its buttons invalid.
+    const parts = JSON.stringify({ ...view, facts: undefined, verdict: undefined });
+    const hasSameButtons = shown?.parts === parts && shown.content === tab.content;
+    const version = (shown?.version ?? 0) + Number(!hasSameButtons);
     const buttons = new OfferedButtons(view, version);
-    entry.shown = { content: tab.content, json, version, buttons };
+    entry.shown = { content: tab.content, json, parts, version, buttons };
     if (when === 'always' || !isSame) {
       entry.panel.post('view', readable(buttons.writeJson()));
     }
