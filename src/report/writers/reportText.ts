@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
+import { firstNames } from '../messageText';
 import {
   type AnyReport,
   isBlock,
@@ -26,6 +27,8 @@ export interface TextOptions {
 
 /** Select Graphic Rendition (ECMA-48, 8.3.117). */
 const styles = { good: '1;32', information: '1', warning: '1;33', bad: '1;31', strong: '1', faint: '2' } as const;
+
+const maxOmittedTitles = 4;
 
 /** Replaces the characters with which a text could control a terminal or reorder a line. Tabs and line feeds stay. */
 export function terminalText(text: string): string {
@@ -56,7 +59,10 @@ export function textOfReport(report: AnyReport, options: TextOptions = {}): stri
     const next = sections[index + 1];
     // Sections that follow each other share a line, unless one has a summary.
     if (section.text || next?.text || !isOmitted(next)) {
-      page.section({ title: l10n.t('{0}. To list them, add --all.', omitted.join(', ')), text: section.text });
+      page.section({
+        title: l10n.t('{0}. To list them, add --all.', firstNames(omitted, maxOmittedTitles)),
+        text: section.text,
+      });
       omitted = [];
     }
   }

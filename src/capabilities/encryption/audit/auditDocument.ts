@@ -79,9 +79,10 @@ const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale']
 /** Returns the report of an audit, problems first. A tab also gets bars and the list of all objects. */
 export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportView<AuditButton> {
   const { view, record } = audit;
-  const findings = findingSections(view);
+  const [findings, ...notes] = findingSections(view);
   const result = { ...resultSection(audit), isFolded: true };
   const details = [
+    ...notes,
     ...policySections(audit),
     ...objectSections(audit),
     ...earlierSections(audit),
@@ -96,7 +97,7 @@ export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportVie
     title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
     facts: auditFacts(audit),
     verdict: view.verdict,
-    sections: [...findings, result, ...details],
+    sections: [findings, result, ...details],
     actions: [],
   };
   if (medium !== 'tab') {
@@ -108,7 +109,7 @@ export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportVie
     ...tabHeader(record.connection, report.facts, record.configuration?.path),
     ...resultButtons(view),
     takenAt: record.endedAt.getTime(),
-    sections: [...resourceBars(view), ...findings, ...list, ...groupBars(view), result, ...details],
+    sections: [...resourceBars(view), findings, ...list, ...groupBars(view), result, ...details],
   };
 }
 
@@ -225,8 +226,7 @@ function policySections({ report: { policy } }: AuditedCluster): readonly Report
       cell: ({ violations, isComplete, unproven }) => describeRuleResult(violations, isComplete && unproven === 0),
     },
   ]);
-  const text = [describePolicyResult(policy)];
-  return [{ title: l10n.t('Policy'), text, table }];
+  return [{ title: l10n.t('Policy'), table }];
 }
 
 function describeRuleResult(violations: number, isFullyChecked: boolean): string {
@@ -234,15 +234,6 @@ function describeRuleResult(violations: number, isFullyChecked: boolean): string
     return l10n.t('violated');
   }
   return isFullyChecked ? l10n.t('met') : l10n.t('not checked completely');
-}
-
-function describePolicyResult(policy: NonNullable<AuditReport['policy']>): string {
-  if (policy.isMet) {
-    return l10n.t('The policy is met.');
-  }
-  return policy.isViolated
-    ? l10n.t('The policy is not met.')
-    : l10n.t('No violation was found in the current values, but not everything could be checked.');
 }
 
 function stateText(state: AtRestState): string {
@@ -312,7 +303,8 @@ export function figuresOf({ resources }: Pick<AuditReport, 'resources'>): readon
   );
 }
 
-function findingSections(view: AuditView): readonly ReportSection<AuditButton>[] {
+/** Returns the problems, then the notes if there are any. */
+function findingSections(view: AuditView): readonly [ReportSection<AuditButton>, ...ReportSection<AuditButton>[]] {
   const findings = view.findings.map(finding => reportFinding(finding, view));
   const problems = findings.filter(({ level }) => level !== 'information');
   const notes = findings.filter(({ level }) => level === 'information');
@@ -321,7 +313,7 @@ function findingSections(view: AuditView): readonly ReportSection<AuditButton>[]
     problems.length > 0
       ? { title, findings: problems }
       : { title, text: [l10n.t('Nothing was found that needs attention.')] };
-  return notes.length > 0 ? [main, { title: l10n.t('Notes'), isFolded: true, findings: notes }] : [main];
+  return notes.length > 0 ? [main, { title: l10n.t('Notes'), findings: notes }] : [main];
 }
 
 function reportFinding(finding: FindingView, view: AuditView): ReportFinding<AuditButton> {

@@ -34,10 +34,31 @@ export function viewOfReport(report: AuditReport, context: AuditContext): AuditV
   return {
     verdict: verdictText(report, context),
     resources: report.resources.slice(0, maxResources).map(resource => viewOfResource(resource, context)),
-    findings: report.findings.slice(0, maxFindings).map(finding => findingView(finding, { ...context, report })),
+    findings: report.findings
+      .filter(finding => !isRepetition(finding, report))
+      .slice(0, maxFindings)
+      .map(finding => findingView(finding, { ...context, report })),
     namespaces: namespacesOf(report, context),
     types: typesOf(report, context),
   };
+}
+
+/** Returns true for a violation of the policy that consists of exactly the plaintext objects, which have their own finding. */
+function isRepetition(
+  { code, resource, count, facts }: AuditReport['findings'][number],
+  { findings }: AuditReport,
+): boolean {
+  return (
+    code === 'policyViolated' &&
+    facts?.providers === '' &&
+    findings.some(
+      other =>
+        other.code === 'plaintextObjects' &&
+        other.severity === 'critical' &&
+        other.resource === resource &&
+        other.count === count,
+    )
+  );
 }
 
 function viewOfResource(audit: ResourceAudit, context: AuditContext): ResourceView {
