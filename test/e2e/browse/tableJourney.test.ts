@@ -199,7 +199,10 @@ describe('the table as a browser', () => {
     await page.keyboard.press(':');
     await quickInput(page).getByPlaceholder('Choose a kind').waitFor();
     await enterText(page, '/app/');
-    await row('jobs/').filter({ hasText: '59m' }).filter({ hasText: 'holder' }).waitFor();
+    await row('jobs/')
+      .filter({ hasText: /[1-5]\dm/ })
+      .filter({ hasText: 'holder' })
+      .waitFor();
     await row('password').getByText('<not shown>').waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('mode');

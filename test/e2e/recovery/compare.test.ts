@@ -20,7 +20,7 @@ import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput } from '../support/quickInput';
-import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
+import { isRestored, linesWithoutUids } from '../support/restoredObjects';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -142,7 +142,7 @@ describe('comparing a snapshot with its cluster', () => {
     await chooseFromContextMenu(row('data-platform'), 'Restore…');
     const text = await dialogText(page);
     await screenshot('restore namespace');
-    const lasting = former.filter(each => each.lease === 0n && !isLeftToControllers(each));
+    const lasting = former.filter(each => each.lease === 0n && isRestored(each));
     assert.match(text, new RegExp(`^Restore ${lasting.length} keys\\?\\nPRODUCTION: kubernetes-a`));
     await pressDialogButton(page, `Restore ${lasting.length} Keys`);
     await enterText(page, 'kubernetes-a');

@@ -16,7 +16,7 @@ import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { renewWalkthrough } from '../support/pictures';
 import { pick, runCommand } from '../support/quickInput';
-import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
+import { isRestored, linesWithoutUids } from '../support/restoredObjects';
 import { openViewContainer, treeRow } from '../support/tree';
 
 const namespace = 'data-platform';
@@ -119,7 +119,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     const { page, screenshot } = workbench();
     await page.getByRole('tab', { name: 'History: kubernetes-a' }).click();
     await restoreButton().click();
-    const returning = objects.filter(each => !isLeftToControllers(each));
+    const returning = objects.filter(isRestored);
     assert.match(await dialogText(page), new RegExp(`^Restore ${returning.length} keys\\?`));
     await screenshot('restore from a log');
     await pressDialogButton(page, `Restore ${returning.length} Keys`);

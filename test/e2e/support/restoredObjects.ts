@@ -1,9 +1,14 @@
 import type { KeyValue } from '../../../src/core/base/keyValue';
 import { keyText } from '../../../src/core/keyspace/keyText';
 
-/** Returns true for what controllers create again, and etcdscope does not write when a namespace is restored. */
-export function isLeftToControllers({ key }: Pick<KeyValue, 'key'>): boolean {
-  return /\/(?:pods|endpointslices|services\/endpoints)\/|\/kube-root-ca\.crt$/.test(keyText(key));
+/** Controllers create these again. */
+const leftToControllers = /\/(?:pods|endpointslices|services\/endpoints)\/|\/kube-root-ca\.crt$/;
+/** The tables lack their alpha version, and no other stored object shows that the API server knows it. */
+const inUnknownVersion = /^\/registry\/(?:podgroups|workloads)\//;
+
+/** Returns true for what etcdscope writes without Write Anyway when a namespace of kubernetes-a is restored. */
+export function isRestored({ key }: Pick<KeyValue, 'key'>): boolean {
+  return !leftToControllers.test(keyText(key)) && !inUnknownVersion.test(keyText(key));
 }
 
 /** Returns keys and values as text, in order, without uids: restored objects have new ones. */

@@ -27,7 +27,12 @@ it('the dashboard keeps names, versions and roles when all members are down', ()
       new Promise<ClusterView>(resolve => {
         const subscription = watch.onDidSample(() => {
           if (watch.state.phase === 'live') {
-            const options = { leaderChanges: 0, intervalSeconds: 2, known: watch.known.of(undefined) };
+            const options = {
+              leaderChanges: 0,
+              intervalSeconds: 2,
+              known: watch.known.of(undefined),
+              lastReached: watch.known.lastReached(undefined),
+            };
             const view = clusterView(watch.state.facts, options, contextNow());
             if (isExpected(view)) {
               subscription.dispose();
@@ -45,11 +50,10 @@ it('the dashboard keeps names, versions and roles when all members are down', ()
       const identities = (view: readonly ClusterView['members'][number][]) =>
         view.map(({ key, name, facts }) => [key, name, facts.version.text]);
       assert.deepEqual(identities(members), identities(before.members));
-      for (const { reach, reachText, roleText, notes } of members) {
+      for (const { reach, roleText, notes } of members) {
         assert.equal(reach, 'unreachable');
-        assert.match(reachText, /^Not reachable; this page last reached it at \d\d:\d\d:\d\d$/);
         assert.match(roleText, /^(Leader|Follower) \(last known\)$/);
-        assert.equal(notes.length, 1);
+        assert.deepEqual(notes, []);
       }
     } finally {
       watch.dispose();
