@@ -269,10 +269,13 @@ function sectionsInTab({ writes, rows, statusWrites, fileNames }: History): read
     ...write,
     file: fileNames.get(rows[index]?.connectionId ?? ''),
   }));
+  const columns = listColumns(localSpanText);
   const table: ReportTable<HistoryButton> = {
     ...buildTable(items, [
-      ...listColumns(localSpanText),
+      ...columns.slice(0, -1),
       { title: l10n.t('From'), cell: ({ file = '' }) => nameText(file), isShown: items.some(({ file }) => file) },
+      // A narrow page gives the last column its own line.
+      ...columns.slice(-1),
     ]),
     rowLinks: rows.map(row => {
       const { modRevision, isLikely = false } = row.written;

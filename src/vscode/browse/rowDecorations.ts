@@ -24,7 +24,7 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   terminating: () => decoration('T', l10n.t('Terminating'), 'editorWarning.foreground'),
   // The status needs the room of a badge.
   unhealthy: () => decoration(undefined, l10n.t('Unhealthy'), 'list.errorForeground'),
-  plaintext: () => decoration('!', l10n.t('Not encrypted at rest'), 'list.warningForeground'),
+  plaintext: () => decoration('!', l10n.t('Not encrypted at rest'), 'list.errorForeground'),
   corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
 };
 
@@ -103,9 +103,8 @@ function ageDecoration({ outdatedSince }: PrefixNode): vscode.FileDecoration | u
 /** A badge has at most two characters. */
 function problemDecoration(problems: Problems): vscode.FileDecoration {
   const count = problems.unhealthy || problems.plaintext;
-  const color = problems.unhealthy > 0 ? 'list.errorForeground' : 'list.warningForeground';
   const tooltip = l10n.t('Among the objects that were read: {0}', problemTexts(problems).join(', '));
-  return decoration(count > 99 ? '!' : String(count), tooltip, color);
+  return decoration(count > 99 ? '!' : String(count), tooltip, 'list.errorForeground');
 }
 
 /** Returns what must be added to the count in the row, such as "+3". */

@@ -275,9 +275,11 @@ async function runAt(command: string, { key }: RevisionRow, state: RevisionRow['
 }
 
 function viewOf({ target, read, failure }: Page): ReportView<HistoryButton> {
+  const scope = { key: target.key };
+  const exists = read.answer.result.rows[0]?.written.type === 'put';
   const view: ReportView<HistoryButton> = {
     ...read.answer.report,
-    ...historyFrame('changes', { key: target.key }),
+    ...historyFrame('changes', scope, exists ? {} : scope),
     actions: [{ id: 'refine', label: l10n.t('Refresh'), isRefresh: true, [about]: {} }],
   };
   return failure === undefined ? view : { ...view, notice: [l10n.t('Later writes can be missing: {0}', failure)] };

@@ -26,7 +26,7 @@ describe('keyAppearance', () => {
       'lock',
       'descriptionForeground',
     ]);
-    assert.deepEqual(look(secret, { isPlaintextSecret: true }), ['unlock', 'editorWarning.foreground']);
+    assert.deepEqual(look(secret, { isPlaintextSecret: true }), ['unlock', 'list.errorForeground']);
     assert.deepEqual(look('/registry/configmaps/shop/card', { createdAt: 1 }), ['settings', undefined]);
     assert.deepEqual(look('/registry/configmaps/shop/card', { encryptedBy: 'aesgcm' }), [
       'lock',

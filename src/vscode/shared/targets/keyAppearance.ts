@@ -90,6 +90,6 @@ export function appearanceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes, det
     return { icon: 'lock', note, color: 'descriptionForeground' };
   }
   return details?.isPlaintextSecret
-    ? { icon: 'unlock', note, color: 'editorWarning.foreground' }
+    ? { icon: 'unlock', note, color: 'list.errorForeground' }
     : { icon: iconsOfKeys[what], note };
 }
