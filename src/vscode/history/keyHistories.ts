@@ -227,9 +227,9 @@ export class KeyHistories extends DisposableOwner {
       case 'compareWrite':
         return compareWrite(row);
       case 'browseWrite':
-        return runAt(commands.browseAtRevision, row, row.written.type === 'put' ? row.written : row.previous);
+        return browseWrite(row);
       case 'restorePrevious':
-        return runAt(commands.restoreRevision, row, row.previous);
+        return restorePrevious(row);
     }
   }
 
@@ -262,16 +262,19 @@ export class KeyHistories extends DisposableOwner {
   }
 }
 
-async function runAt(command: string, { key }: RevisionRow, state: RevisionRow['previous']): Promise<void> {
-  if (!state) {
+/** The value can outlast its revision, but the other keys of that moment do not. So this is not `readRevision`. */
+async function browseWrite({ key, written: { connectionId, type, modRevision } }: RevisionRow): Promise<void> {
+  const revision = type === 'put' ? modRevision : modRevision - 1n;
+  await vscode.commands.executeCommand(commands.browseAtRevision, { connectionId, key, revision });
+}
+
+async function restorePrevious({ key, previous }: RevisionRow): Promise<void> {
+  if (!previous) {
     void showInformationMessage(l10n.t('The previous value was compacted and can no longer be read.'));
     return;
   }
-  await vscode.commands.executeCommand(command, {
-    connectionId: state.connectionId,
-    key,
-    revision: state.readRevision,
-  });
+  const target = { connectionId: previous.connectionId, key, revision: previous.readRevision };
+  await vscode.commands.executeCommand(commands.restoreRevision, target);
 }
 
 function viewOf({ target, read, failure }: Page): ReportView<HistoryButton> {

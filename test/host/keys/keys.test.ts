@@ -94,6 +94,22 @@ describe('creating and deleting keys', function () {
     assert.equal(vscode.window.activeTextEditor, undefined);
   });
 
+  it('browses at the revision of a write, or says that it was compacted', async () => {
+    const { revision } = await cluster.put('/browsed', 'value');
+    const later = await cluster.put('/elsewhere', '');
+    await run(commands.showHistory, key('/browsed'));
+    await cluster.etcd.etcdctl(['compact', String(later.revision)]);
+    const messages: string[] = [];
+    const original = vscode.window.showErrorMessage;
+    Object.assign(vscode.window, { showErrorMessage: async (message: string) => void messages.push(message) });
+    try {
+      await pressButton('Browse Here');
+      await eventually('the message', () => assert.match(messages.join(), new RegExp(`${revision}.*compacted`)));
+    } finally {
+      Object.assign(vscode.window, { showErrorMessage: original });
+    }
+  });
+
   describe('a new key', () => {
     const openNew = async (name: string) => {
       await acceptUntilEnd(run(commands.newKey, prefix(name)));

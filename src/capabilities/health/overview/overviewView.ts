@@ -167,18 +167,23 @@ function attentionSections(
   head: Headline,
 ): readonly ReportSection<OverviewButton>[] {
   const title = l10n.t('Needs Attention');
-  // During an outage, all findings are expanded, so that the remedy is visible without a click.
-  if (health?.kind === 'examined' && conditionOf(health.facts).outage && findings.length > 0) {
-    return [{ title, findings }];
-  }
   const others = findings.filter(finding => !isHeadline(finding.title, head));
+  const isOutage = health?.kind === 'examined' && conditionOf(health.facts).outage !== undefined;
+  const worst = findings.find(finding => withoutPeriod(finding.title) === withoutPeriod(head.verdict.sentence));
+  // During an outage, the remedy is visible without a click. The headline has its title and its buttons.
+  const remedies = isOutage && worst ? [remedySection(worst)] : [];
   if (others.length === 0) {
-    return [];
+    return remedies;
   }
-  const listed = others.slice(0, maxListed).map(finding => ({ ...finding, isUrgent: false }));
+  const listed = others.slice(0, maxListed).map(finding => ({ ...finding, isUrgent: isOutage && finding.isUrgent }));
   const label = l10n.t('Show {0} More in Health', numberText(others.length - listed.length));
   const tasks = others.length > listed.length ? [{ id: 'showHealth', label, isLink: true } as const] : undefined;
-  return [{ title, findings: listed, isBrief: true, tasks }];
+  return [...remedies, { title, findings: listed, isBrief: true, tasks }];
+}
+
+function remedySection({ items, paragraphs, commands }: ReportFinding<HealthButton>): ReportSection {
+  const advice = paragraphs.slice(0, 2).flatMap(({ text }) => [...text, ' ']);
+  return { title: l10n.t('What to Do'), text: advice, items, commands };
 }
 
 /** Leaves only the figure of a tile whose problem is stated elsewhere. */

@@ -89,8 +89,8 @@ function lineActions(timeline: Timeline, line: TimelineLine): readonly ReportAct
   }
   const own = firstWrites.find(write => write.revision === revision && equalBytes(write.key, cause.key));
   const actions: ReportAction<TimelineButton>[] = [];
-  if (own?.action === 'deleted' && writes > 1 && !timeline.isDifference) {
-    // The key alone would come back without what was deleted with it.
+  if (own?.action === 'deleted' && (writes > 1 || !cause.object || cause.existsAgain) && !timeline.isDifference) {
+    // The filter Deleted knows what was deleted with the key, and whether it exists again.
     actions.push(...offerForWrite(timeline, own).filter(({ id }) => id !== 'restorePrevious'));
     actions.push({ id: 'showDeletedKeys', label: l10n.t('Restore…'), isLink: true });
   } else if (own) {
