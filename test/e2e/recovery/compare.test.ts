@@ -143,7 +143,10 @@ describe('comparing a snapshot with its cluster', () => {
     const text = await dialogText(page);
     await screenshot('restore namespace');
     const lasting = former.filter(each => each.lease === 0n && isRestored(each));
-    assert.match(text, new RegExp(`^Restore ${lasting.length} keys\\?\\nPRODUCTION: kubernetes-a`));
+    assert.match(
+      text,
+      new RegExp(`^Restore ${lasting.length} keys\\?\\n(⚠ NOT WRITTEN.*\\n){2}PRODUCTION: kubernetes-a`),
+    );
     await pressDialogButton(page, `Restore ${lasting.length} Keys`);
     await enterText(page, 'kubernetes-a');
     // What had a lease has expired, and no controller runs here that creates Pods.
