@@ -1,4 +1,3 @@
-import { isRecord } from '../../src/core/base/isRecord';
 import { anything, optional, record, type Shape } from '../../src/core/base/shape';
 import type { Contract, EventHandlers } from '../../src/protocol/contract';
 import { HostClient } from '../../src/protocol/hostClient';
@@ -24,7 +23,7 @@ export interface Page<C extends Contract, S> {
 }
 
 /** The state that VS Code keeps while the tab is hidden, and when the window is reloaded. */
-const savedState = record({ page: optional(anything), layouts: optional(anything), kept: optional(anything) });
+const savedState = record({ page: optional(anything), layouts: optional(record({})), kept: optional(anything) });
 
 export interface PageOptions<C extends Contract, S> {
   readonly handlers: Omit<EventHandlers<C['toPanel']>, 'keep'>;
@@ -42,7 +41,7 @@ export function openPage<C extends Contract, S>(options: PageOptions<C, S>): Pag
   const { page, navigation } = readStartData<PagePlace>();
   // The state belongs to the tab, which shows several pages. The ticked steps of a plan must survive a look at Members.
   const earlier = savedState(saved) ? saved : undefined;
-  const layouts = isRecord(earlier?.layouts) ? earlier.layouts : {};
+  const layouts: Readonly<Record<string, unknown>> = earlier?.layouts ?? {};
   let layout = layouts[page ?? ''];
   let kept = earlier?.page === page ? earlier?.kept : undefined;
   const save = () => api.setState({ page, layouts: { ...layouts, [page ?? '']: layout }, kept });

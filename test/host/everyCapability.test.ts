@@ -402,7 +402,6 @@ function listLines(text: string, { varies, extraSection }: Question): readonly s
   const [headline = '', ...details] = verdict.split('\n');
   return (varies === 'rows' ? [headline] : [headline, ...details, ...rows])
     .map(line => line.replaceAll(time, 'TIME').replaceAll(/ +/g, ' ').trim())
-    .map(line => (varies ? line.replaceAll(/(< )?\d[\d.,]*/g, '#') : line))
-    // A busy process cannot measure the round trip.
-    .filter(line => line !== '' && !line.startsWith('Round trip from here'));
+    .map(line => (varies ? line.replaceAll(/([<≥] )?\d[\d.,]*/g, '#') : line))
+    .filter(line => line !== '');
 }

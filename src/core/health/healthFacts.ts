@@ -78,6 +78,8 @@ export interface MemberFacts {
   readonly role?: MemberRole;
   /** Milliseconds from this machine to the member and back. The two reads below do not include them. Absent if it is unreachable. */
   readonly linkRoundTrip?: number;
+  /** True if `linkRoundTrip` is only a lower bound, because this process was busy. */
+  readonly isLinkLowerBound?: boolean;
   /** Milliseconds for a read that requires a quorum; also known if the user has no permission to read the key. */
   readonly linearizableRead: Fact<number>;
   /** Milliseconds for a read that the member answers from its local data. */

@@ -46,7 +46,7 @@ describe('the Overview of a real cluster', function () {
     await etcd?.stop();
   });
 
-  const tilesOf = (view: AnyReport) => view.sections[0]?.tiles ?? [];
+  const tilesOf = (view: AnyReport) => view.sections.flatMap(({ tiles = [] }) => tiles);
 
   it('counts the keys and finds plaintext, without hashing or reading the whole keyspace', () => {
     assert.ok(health.kind === 'examined');
@@ -59,11 +59,11 @@ describe('the Overview of a real cluster', function () {
       tilesOf(view)
         .map(({ title, level }) => `${title} ${level}`)
         .slice(2),
-      ['Backup unknown', 'Encryption bad', 'Upgrades unknown', 'Leftovers unknown'],
+      ['Encryption bad'],
     );
   });
 
-  it('begins with a lost quorum before the next health check knows of it, and all but two tiles step back', async () => {
+  it('begins with a lost quorum before the next health check knows of it, and all other tiles step back', async () => {
     await Promise.all(etcd.members.slice(1).map(member => member.kill()));
     const live = await eventually('one reachable member', async () => {
       const facts = await collectMembers(store);
@@ -74,7 +74,7 @@ describe('the Overview of a real cluster', function () {
     assert.match(view.verdict.sentence, /^Quorum is lost: 1 of 3/);
     assert.deepEqual(
       tilesOf(view).flatMap(({ title, isDimmed }) => (isDimmed ? [] : [title])),
-      ['Members', 'Backup'],
+      ['Members'],
     );
   });
 });

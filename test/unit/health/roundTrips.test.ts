@@ -6,6 +6,6 @@ describe('the round trip of a link', () => {
     const roundTrips = new RoundTrips();
     await roundTrips.time('a', async () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30));
     assert.deepEqual([roundTrips.to('a'), roundTrips.to('b')], [5, 0]);
-    assert.deepEqual([roundTrips.measured('a'), roundTrips.measured('b')], [undefined, undefined]);
+    assert.ok(roundTrips.isLowerBound('a'));
   });
 });

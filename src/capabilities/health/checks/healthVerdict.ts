@@ -69,7 +69,7 @@ export function clusterText({ members, memberList, intermediaries }: ClusterFact
 
 /** Returns the round trip to the nearest member, if one has answered. */
 export function linkText({ members }: ClusterFacts): readonly string[] {
-  const times = members.flatMap(({ linkRoundTrip }) => linkRoundTrip ?? []);
+  const times = members.filter(each => !each.isLinkLowerBound).flatMap(({ linkRoundTrip }) => linkRoundTrip ?? []);
   return times.length === 0 ? [] : [l10n.t('round trip {0}', millisecondsText(Math.min(...times)))];
 }
 

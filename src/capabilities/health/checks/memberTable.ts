@@ -3,10 +3,10 @@ import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/health
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { buildTable, type TableColumn } from '../../../report/buildTable';
 import { problemText } from '../../../report/errors/problemText';
-import { bytesText, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
+import { bytesText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
-import { readTimeText } from '../members/memberFacts';
+import { readTimeText, roundTripText } from '../members/memberFacts';
 import type { HealthResult } from './healthOutcome';
 import { byName, type Wording } from './healthView';
 import { shareText } from './texts/measureText';
@@ -96,10 +96,7 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
     [l10n.t('Version'), status(({ version }) => version)],
     [l10n.t('Address'), ({ endpoint, clientUrls }) => code(endpoint ?? clientUrls[0])],
     [l10n.t('Member ID'), ({ id }) => ({ code: id.toString(16) })],
-    [
-      l10n.t('Round trip from here'),
-      ({ linkRoundTrip }) => (linkRoundTrip === undefined ? undefined : millisecondsText(linkRoundTrip)),
-    ],
+    [l10n.t('Round trip from here'), roundTripText],
     [l10n.t('Linearizable read'), member => time(member.linearizableRead, member)],
     [l10n.t('Serializable read'), member => time(member.serializableRead, member)],
     [l10n.t('Raft term'), status(({ raftTerm }) => numberText(raftTerm))],

@@ -66,3 +66,11 @@ export function readTimeText(milliseconds: number, { linkRoundTrip = 0 }: Member
   const resolution = Math.max(1, Math.round(linkRoundTrip * linkJitter));
   return milliseconds < resolution ? `< ${millisecondsText(resolution)}` : millisecondsText(milliseconds);
 }
+
+/** Returns the round trip from this machine; undefined for a member that was not reached. */
+export function roundTripText({ linkRoundTrip, isLinkLowerBound }: MemberFacts): string | undefined {
+  if (linkRoundTrip === undefined) {
+    return undefined;
+  }
+  return isLinkLowerBound ? `≥ ${millisecondsText(linkRoundTrip)}` : millisecondsText(linkRoundTrip);
+}

@@ -7,11 +7,11 @@ import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
 import { describeMemberState } from '../../../report/memberStateText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
-import { bytesText, millisecondsText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
 import { localTime } from '../../history/timeSpanTexts';
-import { isRefused, memberIdText, memberKey, memberName, readTimeText } from './memberFacts';
+import { isRefused, memberIdText, memberKey, memberName, readTimeText, roundTripText } from './memberFacts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';
 import { chooseLevel, rateConcerns, type ViewContext } from './viewContext';
@@ -205,13 +205,10 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
       }
     : {
         text: readTimeText(read.value, member),
-        detail:
-          member.linkRoundTrip === undefined
-            ? l10n.t('A linearizable read. It can include a part of the round trip from this machine, which is unknown')
-            : l10n.t(
-                'A linearizable read, without the round trip of {0} from this machine',
-                millisecondsText(member.linkRoundTrip),
-              ),
+        detail: l10n.t(
+          'A linearizable read, without the round trip of {0} from this machine',
+          roundTripText(member) ?? '',
+        ),
         ...rateConcerns(read.value, context.thresholds.readLatency),
       };
 }

@@ -44,11 +44,10 @@ export class RoundTrips {
     return Math.min(longestWait, ...measurements.map(({ elapsed }) => elapsed));
   }
 
-  /** Like {@link to}, but undefined if that is only a lower bound, because this process was busy during all calls. */
-  measured(endpoint: string): number | undefined {
+  /** Returns true if {@link to} can be far too short, because this process was busy during all calls. */
+  isLowerBound(endpoint: string): boolean {
     const shortest = Math.min(...(this.measurements.get(endpoint) ?? []).map(({ elapsed }) => elapsed));
-    const estimate = this.to(endpoint);
-    return shortest <= estimate * (1 + linkJitter) + 1 ? estimate : undefined;
+    return shortest > this.to(endpoint) * (1 + linkJitter) + 1;
   }
 
   /** The time that any call takes at least, in milliseconds. */

@@ -30,7 +30,14 @@ export interface MeasureOptions extends DeadlineOptions {
 
 type Measures = Pick<
   MemberFacts,
-  'linkRoundTrip' | 'linearizableRead' | 'serializableRead' | 'metrics' | 'metricsUrl' | 'certificate' | 'clock'
+  | 'linkRoundTrip'
+  | 'isLinkLowerBound'
+  | 'linearizableRead'
+  | 'serializableRead'
+  | 'metrics'
+  | 'metricsUrl'
+  | 'certificate'
+  | 'clock'
 >;
 
 /** How long no other requests are sent, so that they do not distort the timing of the reads. */
@@ -62,7 +69,7 @@ export async function measureMember(options: MeasureOptions): Promise<Measures> 
   return { ...(await reads), ...http };
 }
 
-type Reads = Pick<MemberFacts, 'linkRoundTrip' | 'linearizableRead' | 'serializableRead'>;
+type Reads = Pick<MemberFacts, 'linkRoundTrip' | 'isLinkLowerBound' | 'linearizableRead' | 'serializableRead'>;
 
 /** Times the reads, and subtracts the round trip of the link. */
 async function timeReads(options: MeasureOptions): Promise<Reads> {
@@ -72,10 +79,15 @@ async function timeReads(options: MeasureOptions): Promise<Reads> {
   const first = await (isPolled ? linearizable(options) : withProbe(options, linearizable(options)));
   const isSlow = first.value !== undefined && first.value - access.roundTrips.to(endpoint) > slowMilliseconds;
   const typical = isSlow && !isBrief ? known(await repeatRead(options, first.value)) : first;
-  const link = access.roundTrips.to(endpoint);
-  const linkRoundTrip = access.roundTrips.measured(endpoint);
-  const withoutLink = (read: Fact<number>) => (read.problem ? read : known(Math.max(0, read.value - link)));
-  return { linkRoundTrip, serializableRead: withoutLink(serializable), linearizableRead: withoutLink(typical) };
+  const linkRoundTrip = access.roundTrips.to(endpoint);
+  const isLinkLowerBound = access.roundTrips.isLowerBound(endpoint);
+  const withoutLink = (read: Fact<number>) => (read.problem ? read : known(Math.max(0, read.value - linkRoundTrip)));
+  return {
+    linkRoundTrip,
+    isLinkLowerBound,
+    serializableRead: withoutLink(serializable),
+    linearizableRead: withoutLink(typical),
+  };
 }
 
 /** Measures the link during a read. Earlier measurements can include a handshake, or be of a different network. */
