@@ -105,8 +105,14 @@ describe('a narrow link @slow @newEtcd', function () {
     }));
 
   it('saves a database that is near its quota but does not grow, and one that is full', () =>
-    withLink(2 * megabyte, 8 * megabyte, async ({ store, endpoint }) => {
-      await fill(store, 7);
+    withLink(2 * megabyte, 8 * megabyte, async ({ etcd, store, endpoint }) => {
+      await fill(store, 5);
+      // The free pages depend on when etcd commits, so a fixed amount can exceed the quota. A defragmentation removes them.
+      for (let index = 0; index < 20 && (await store.status()).databaseSize < 7 * megabyte; index++) {
+        await store.put(bytesFromText(`/more/${index}`), randomBytes(200_000));
+        await etcd.etcdctl(['defrag']);
+      }
+      assert.ok((await store.status()).databaseSize >= 7 * megabyte);
       assert.match(await save(endpoint), /^0 .*✓ Saved/);
       await fillQuota(store);
       assert.match(await save(endpoint, '--overwrite'), /^0 .*✓ Saved/);
