@@ -76,6 +76,7 @@ export async function openObjectRows(
   { width = 'wide', withLabels = true, namesKind = false, hidesSecrets = false }: RowOptions = {},
 ): Promise<ObjectRows> {
   const layout = await findLayout(reader, directory, width, context);
+  const fields = withLabels ? layout.fields.with('metadata.labels') : layout.fields;
   const directoryText = keyText(directory);
   const { etcdPrefixes } = reader;
   const { resource = directoryText, what } = describeRegistryKey(directory, etcdPrefixes) ?? {};
@@ -115,7 +116,7 @@ export async function openObjectRows(
       if (stored.isValueMissing) {
         return markUnreadable(layout, namespace, name, '<unreadable>');
       }
-      const decoded = decodeForTable(layout, await readValue(stored), { withLabels });
+      const decoded = decodeForTable(fields, await readValue(stored));
       const { object, format } = decoded;
       if (object === undefined || corruptedAt(decoded) !== undefined) {
         return markUnreadable(layout, namespace, name, format === 'encrypted' ? '<encrypted>' : '<unreadable>');

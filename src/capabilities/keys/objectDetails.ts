@@ -81,7 +81,7 @@ function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick
   const hasState =
     described && described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
   const layout = hasState ? findBuiltInTable(described)?.narrow : undefined;
-  const object = layout && wholeObject(decodeForTable(layout, value));
+  const object = layout && wholeObject(decodeForTable(layout.fields, value));
   const { status, health } = (object && summarizeRow(layout, object)) ?? {};
   return status ? { status: status.slice(0, maxPreviewBytes), health } : {};
 }

@@ -6,8 +6,9 @@ import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt } from
 import { parseJson } from './parseJson';
 import { parseStoredYaml, typeMetaOf } from './parseStoredYaml';
 import { problemOf } from './problem';
-import { decodeMessage, decodeMetadata, type OmitsField } from './protobuf/decodeMessage';
+import { decodeMessage, decodeMetadata } from './protobuf/decodeMessage';
 import { type Envelope, hasEnvelope, readEnvelope, readerOfMessage } from './protobuf/envelope';
+import { FieldSelection } from './protobuf/fieldSelection';
 import { type Check, isIntact } from './protobuf/isIntact';
 import { readStructure } from './protobuf/structure';
 import { WireReader } from './protobuf/wireReader';
@@ -66,16 +67,16 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
 }
 
 /**
- * Like {@link decodeValue}, but skips some fields if the value is in protobuf. Never write the result back.
+ * Like {@link decodeValue}, but builds only the selected fields if the value is in protobuf. Never write the result back.
  * @param check Also checks the fields that it skips. A value with a problem is then decoded completely.
  */
-export function decodePartly(value: Uint8Array, omits: OmitsField, check?: Check): DecodedValue {
+export function decodePartly(value: Uint8Array, fields: FieldSelection, check?: Check): DecodedValue {
   return value.length <= maxDecoded && hasEnvelope(value)
-    ? decodeEnveloped(value, omits, check)
+    ? decodeEnveloped(value, fields, check)
     : decodeValue(value, value);
 }
 
-function decodeEnveloped(value: Uint8Array, omits?: OmitsField, check?: Check): DecodedValue {
+function decodeEnveloped(value: Uint8Array, fields = FieldSelection.all, check?: Check): DecodedValue {
   const format = 'kubernetes-protobuf';
   let envelope: Envelope | undefined;
   try {
@@ -85,8 +86,8 @@ function decodeEnveloped(value: Uint8Array, omits?: OmitsField, check?: Check): 
     if (type === undefined) {
       return { format, value, envelope, apiVersion, kind, ...decodeUnknownKind(value, envelope) };
     }
-    const skipped = check && !isIntact(type, value, start, end, check) ? undefined : omits;
-    const { object, unknownFields, problem = envelope.problem } = decodeMessage(type, value, start, end, skipped);
+    const decodedType = check && !isIntact(type, value, start, end, check) ? type : fields.narrow(type);
+    const { object, unknownFields, problem = envelope.problem } = decodeMessage(decodedType, value, start, end);
     return {
       format,
       value,

@@ -7,7 +7,7 @@ import type { Summary } from '../../keyspace/cache/cachedPage';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
-import { decodePartly, decodeValue } from '../../kubernetes/decodeValue';
+import { decodePartly } from '../../kubernetes/decodeValue';
 import { hasWrongFieldType } from '../../kubernetes/fieldTypes';
 import {
   childOf,
@@ -22,7 +22,7 @@ import {
 } from '../../kubernetes/json';
 import { largestField } from '../../kubernetes/largestField';
 import { pathText } from '../../kubernetes/problem';
-import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import { FieldSelection, selectFields } from '../../kubernetes/protobuf/fieldSelection';
 import { addressesOfService } from '../../kubernetes/serviceAddresses';
 
 const maxTexts = 10;
@@ -68,25 +68,36 @@ export interface ObjectDetails {
   readonly version?: string;
 }
 
-/** More than their metadata is needed. */
-const wholeKinds: ReadonlySet<unknown> = new Set(['Namespace', 'CustomResourceDefinition', 'Service']);
+const usedFields = selectFields(
+  'metadata.uid',
+  'metadata.creationTimestamp',
+  'metadata.deletionTimestamp',
+  'metadata.finalizers',
+  'metadata.ownerReferences.uid',
+  'metadata.ownerReferences.apiVersion',
+  'metadata.ownerReferences.kind',
+  'metadata.ownerReferences.name',
+);
 
-const usedMetadata = new Set(['uid', 'creationTimestamp', 'ownerReferences', 'finalizers', 'deletionTimestamp']);
-const isUnused: OmitsField = (name, depth) =>
-  depth === 1 ? name !== 'metadata' : depth === 2 && !usedMetadata.has(name);
+/** More than their metadata is needed. */
+const fieldsByKind: ReadonlyMap<unknown, FieldSelection> = new Map([
+  ['Namespace', usedFields.with('spec.finalizers', 'status.conditions')],
+  ['CustomResourceDefinition', usedFields.with('spec.scope', 'spec.versions.name')],
+  ['Service', usedFields.with('spec')],
+]);
 
 /** Checks the whole value, but decodes only the metadata of most objects. @param decode is replaced by the test that compares the two. */
 export function summarizeObject(
-  { key, value, lease }: KeyValue,
+  { value, lease }: Pick<KeyValue, 'value' | 'lease'>,
   plaintext: Uint8Array | undefined,
   decode = decodePartly,
 ): Summary {
   if (!plaintext) {
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
-  const part = decode(plaintext, isUnused, 'everything');
-  const needsAll = plaintext.length >= nearRequestLimit || wholeKinds.has(part.kind);
-  const decoded = needsAll && part.envelope ? decodeValue(key, plaintext) : part;
+  const part = decode(plaintext, usedFields, 'everything');
+  const moreFields = plaintext.length >= nearRequestLimit ? FieldSelection.all : fieldsByKind.get(part.kind);
+  const decoded = moreFields && part.envelope && !part.problem ? decode(plaintext, moreFields) : part;
   const found = childOf(decoded.object, 'metadata');
   const metadata = isJsonObject(found) ? found : undefined;
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;

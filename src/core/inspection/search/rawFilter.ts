@@ -3,6 +3,7 @@ import { decodePartly } from '../../kubernetes/decodeValue';
 import { fieldAt } from '../../kubernetes/json';
 import { isPacked } from '../../kubernetes/layers/unpackValue';
 import { hasEnvelope } from '../../kubernetes/protobuf/envelope';
+import { selectFields } from '../../kubernetes/protobuf/fieldSelection';
 import { apiTable } from '../../kubernetes/schema/schema';
 import type { ValueQuery } from '../../kubernetes/search/valueQuery';
 import { packedReleaseStart } from '../../kubernetes/secrets/secretContent';
@@ -63,12 +64,13 @@ function findRequiredText(query: ValueQuery): string {
 const kindsWithBytes =
   /ConfigMap|Secret|WebhookConfiguration|Certificate|RangeAllocation|APIService|ResourceDefinition|Image|AdmissionReview/;
 const maxTypeLength = 80;
+const binaryData = selectFields('binaryData');
 
 /** Returns true if the document of an object can have base64, which any word can be a part of. */
 function mayHaveBytes(value: Uint8Array, text: string): boolean {
   const [kind] = kindsWithBytes.exec(text.slice(0, maxTypeLength)) ?? [];
   return kind === 'ConfigMap'
-    ? fieldAt(decodePartly(value, name => name !== 'binaryData', 'structure').object, ['binaryData']) !== undefined
+    ? fieldAt(decodePartly(value, binaryData, 'structure').object, ['binaryData']) !== undefined
     : kind !== undefined;
 }
 

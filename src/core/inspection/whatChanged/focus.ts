@@ -9,7 +9,7 @@ import type { Change } from './change';
 import { type Dependent, readDependencies } from './dependencies';
 import type { ObjectReader } from './objectReader';
 import { findRoot, idOf, kindOf, placeOf, type TimelineFacts } from './timelineFacts';
-import { podLabelsOf, serviceSelectors, without } from './writtenObject';
+import { fieldsFor, podLabelsOf, serviceSelectors } from './writtenObject';
 
 /** Returns the workload of the object that was asked about, and what it uses. */
 export async function readFocus(
@@ -19,7 +19,7 @@ export async function readFocus(
 ): Promise<Dependent | undefined> {
   const place = placeOf(key, facts.source.etcdPrefixes);
   const sample = { key, revision: facts.until };
-  const state = (await objects.read(sample, without.content)) ?? undefined;
+  const state = (await objects.read(sample, fieldsFor.metadata)) ?? undefined;
   const known = facts.changes.find(({ cause }) => equalBytes(cause.key, key))?.cause.object?.kind;
   const object = place && findRoot(place, kindOf(place, known ?? textAt(state, 'kind')), state);
   if (!place || !object) {

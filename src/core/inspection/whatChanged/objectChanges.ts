@@ -30,7 +30,7 @@ import {
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
-import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, without } from './writtenObject';
+import { changedPart, decodedIn, differsOnlyInStatus, fieldsFor, objectIn, readinessOf } from './writtenObject';
 
 const rolloutKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 
@@ -75,8 +75,8 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Write)
     takeTermination(facts, subject, write);
     return;
   }
-  const decoded = write.action === 'created' ? decodeCreated(place, value) : decodedIn(value, without.status);
-  const [before, after] = [objectIn(old, without.status), wholeObject(decoded)];
+  const decoded = write.action === 'created' ? decodeCreated(place, value) : decodedIn(value, fieldsFor.comparison);
+  const [before, after] = [objectIn(old, fieldsFor.comparison), wholeObject(decoded)];
   const object = after ?? before;
   const kind = kindOf(place, textAt(object, 'kind'));
   const id = idOf(place.registry, { kind, namespace: place.namespace, name: place.name });
@@ -102,10 +102,10 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Write)
 /** Most new objects are only counted, for which their metadata is enough. {@link open} reads the rest of the others. */
 export function decodeCreated({ what, resource }: Place, value: Uint8Array | undefined): DecodedValue | undefined {
   if (what === 'pod') {
-    return decodedIn(value, without.content);
+    return decodedIn(value, fieldsFor.metadata);
   }
-  const part = resource === 'apiservices' ? undefined : decodedIn(value, without.content, 'everything');
-  return part && !part.problem ? part : decodedIn(value, without.status);
+  const part = resource === 'apiservices' ? undefined : decodedIn(value, fieldsFor.metadata, 'everything');
+  return part && !part.problem ? part : decodedIn(value, fieldsFor.comparison);
 }
 
 /** Returns true for objects that only mirror others. Anybody can set an owner or a label, so only the usual resources count. */
@@ -161,7 +161,7 @@ function withTraits({ place, write, kind, root, before, after }: ObjectWrite, op
     ...opening,
     kind,
     root,
-    traits: readTraits(kind, before, isPartial ? objectIn(write.value(), without.status) : after),
+    traits: readTraits(kind, before, isPartial ? objectIn(write.value(), fieldsFor.comparison) : after),
   };
 }
 
@@ -337,7 +337,7 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
 }
 
 function describeAuthor(old: Uint8Array, value: Uint8Array): Opening {
-  const [before, after] = [old, value].map(each => decodedIn(each, without.nothing));
+  const [before, after] = [old, value].map(each => decodedIn(each, fieldsFor.managers));
   return { action: 'changed', ...authorOf(writeOrigin({ before, after, isNew: false })) };
 }
 

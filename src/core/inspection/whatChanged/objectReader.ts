@@ -5,7 +5,7 @@ import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyVal
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { JsonObject, JsonValue } from '../../kubernetes/json';
-import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import type { FieldSelection } from '../../kubernetes/protobuf/fieldSelection';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import type { Sample } from './timelineFacts';
 import { objectIn, podLabelsOf } from './writtenObject';
@@ -28,9 +28,9 @@ export class ObjectReader {
   ) {}
 
   /** Returns `null` if the key does not exist, and undefined if it cannot be read as an object. */
-  async read({ key, revision }: Sample, omits?: OmitsField): Promise<JsonObject | null | undefined> {
+  async read({ key, revision }: Sample, fields?: FieldSelection): Promise<JsonObject | null | undefined> {
     const values = await this.values({ key, revision });
-    return values?.length === 0 ? null : objectIn(values?.[0]?.value, omits);
+    return values?.length === 0 ? null : objectIn(values?.[0]?.value, fields);
   }
 
   async keyValue({ key, revision }: Sample): Promise<KeyValue | undefined> {

@@ -38,7 +38,7 @@ import {
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
-import { conditionOf, hasFailed, isAddress, jsonOf, objectIn, readinessOf, without } from './writtenObject';
+import { conditionOf, fieldsFor, hasFailed, isAddress, jsonOf, objectIn, readinessOf } from './writtenObject';
 
 /** An object that somebody may have written in the span. */
 interface Candidate extends Sample {
@@ -108,7 +108,7 @@ export async function addRecorded(
   const recent = candidates.filter(({ time }) => time >= from).length;
   facts.pruned += Math.max(0, recent - maxCandidates);
   const found = await mapAtOnce(newest().slice(0, recent), objectsAtOnce, async candidate => {
-    const object = await objects.read(candidate, without.nothing);
+    const object = await objects.read(candidate, fieldsFor.managers);
     const openings = object ? await readOpenings(facts, objects, candidate, object, scaledAt(candidate)) : [];
     return openings.map(opening => [candidate, opening] as const);
   });
@@ -225,7 +225,7 @@ function takeState(
   const isHealthy = isReady && !hasFailed(value);
   const object = objectIn(
     value,
-    !isHealthy && (signsOf(place) || place.what === 'namespace') ? without.templates : without.content,
+    !isHealthy && (signsOf(place) || place.what === 'namespace') ? fieldsFor.state : fieldsFor.metadata,
   );
   const created = timeAt(object, 'metadata', 'creationTimestamp');
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');

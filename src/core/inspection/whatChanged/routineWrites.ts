@@ -20,7 +20,7 @@ import {
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
-import { objectIn, reasonIn, without } from './writtenObject';
+import { fieldsFor, objectIn, reasonIn } from './writtenObject';
 
 /** The length of a burst, in milliseconds. The next line has the numbers of writes and of Events that make one. */
 const burstSpan = 30_000;
@@ -78,7 +78,7 @@ const maxLeases = 6000;
 const [allChecked, checkStride] = [200, 16];
 
 function holderIn(value: Uint8Array | undefined): string | undefined {
-  return textAt(objectIn(value, without.metadata), 'spec', 'holderIdentity');
+  return textAt(objectIn(value, fieldsFor.lease), 'spec', 'holderIdentity');
 }
 
 export function takeLease(facts: TimelineFacts, subject: Subject, write: Write): void {

@@ -28,7 +28,7 @@ import {
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
-import { conditionOf, objectIn, readinessOf, without } from './writtenObject';
+import { conditionOf, fieldsFor, objectIn, readinessOf } from './writtenObject';
 
 const maxProblems = 4000;
 const maxUnsettled = 10_000;
@@ -90,7 +90,7 @@ function observeRemoval(facts: TimelineFacts, subject: Subject, write: Write, va
 
 function observeSlice(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array): void {
   const slice = objectIn(value);
-  const old = slice && !subject.problem && signOfSlice(slice) ? objectIn(write.before(), without.templates) : undefined;
+  const old = slice && !subject.problem && signOfSlice(slice) ? objectIn(write.before(), fieldsFor.state) : undefined;
   if (slice && old && hasEndpoints(old)) {
     addProblem(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
   } else if (slice && hasEndpoints(slice)) {
@@ -106,7 +106,7 @@ function observeLateAnswer(facts: TimelineFacts, subject: Subject, write: Write)
   const [last, start = {}] = [facts.unsettled.get(write.id)?.write, subject.changedAt];
   const isLate =
     last && last.revision === start.revision && (facts.clock.now() ?? 0) - (start.time ?? Number.NaN) >= patience;
-  const workload = isLate && objectIn(last.value(), without.templates);
+  const workload = isLate && objectIn(last.value(), fieldsFor.state);
   const sign = workload && signOfWorkload(workload);
   if (sign && sign.symptom === 'notCreated' && sign.isPending) {
     addProblem(facts, subject, last, workload, sign, start);
@@ -295,7 +295,7 @@ export async function settle(facts: TimelineFacts): Promise<void> {
   }
   for (const { subject, write } of facts.unsettled.values()) {
     await yieldIfDue();
-    const object = subject.problem ? undefined : objectIn(write.value(), without.templates);
+    const object = subject.problem ? undefined : objectIn(write.value(), fieldsFor.state);
     const since = subject.terminating ? subject.changedAt : (subject.starting?.created ?? subject.changedAt);
     if (object) {
       observeState(facts, subject, write, object, facts.isDifference ? undefined : since);

@@ -2,7 +2,7 @@ import type { RevisionClock } from '../../keyspace/history/revisionClock';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { timeAt } from '../../kubernetes/json';
 import type { TimelineLine } from './changeTimeline';
-import { objectIn, without } from './writtenObject';
+import { fieldsFor, objectIn } from './writtenObject';
 
 /** The first 2,000 renewals are decoded, and then every 256th. */
 const [allRead, stride] = [2000, 256];
@@ -107,5 +107,5 @@ export class TimelineClock {
 }
 
 export function renewalTime(write: Write): number | undefined {
-  return timeAt(objectIn(write.value(), without.metadata), 'spec', 'renewTime');
+  return timeAt(objectIn(write.value(), fieldsFor.lease), 'spec', 'renewTime');
 }

@@ -17,7 +17,7 @@ import {
   type TimelineFacts,
   type Warning,
 } from './timelineFacts';
-import { without } from './writtenObject';
+import { fieldsFor } from './writtenObject';
 
 /** What the reason of a Warning event says about an object that shows nothing else. */
 const warningSymptoms: Readonly<Record<string, Symptom>> = {
@@ -139,7 +139,7 @@ async function hasEnded(
   const isRecent = !hasPause(last, now, maxWarningAge);
   // A workload that has been failing since before the span has no write in it.
   const place = canBeOnlySign(warning) ? placeOf(key, facts.source.etcdPrefixes) : undefined;
-  const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
+  const current = place && (await objects.read({ key, revision: facts.until }, fieldsFor.state));
   // A controller that keeps failing sends only one Event in five minutes (client-go, tools/record/events_cache.go).
   const isFailing =
     place &&
@@ -196,7 +196,7 @@ export async function rootAt(
   about?: TimelineObject,
 ): Promise<TimelineObject | undefined> {
   const place = placeOf(key, facts.source.etcdPrefixes);
-  const object = await objects.read({ key, revision }, without.content);
+  const object = await objects.read({ key, revision }, fieldsFor.metadata);
   if (place && object) {
     return findRoot(place, kindOf(place, textAt(object, 'kind')), object);
   }
@@ -206,7 +206,7 @@ export async function rootAt(
   for (const kind of ['ReplicaSet', 'DaemonSet', 'StatefulSet', 'Job']) {
     const owner = { kind, namespace: place.namespace, name: place.name.replace(/-\w+$/, '') };
     const ownerKey = keyOf(place.registry, owner);
-    const state = ownerKey && (await objects.read({ key: ownerKey, revision }, without.content));
+    const state = ownerKey && (await objects.read({ key: ownerKey, revision }, fieldsFor.metadata));
     if (state) {
       return findRoot({ ...place, name: owner.name }, kind, state);
     }

@@ -30,7 +30,7 @@ import { keyOf, maxName, type ObjectProblem, type Place, placeOf, type Subject, 
 import { markTrafficRisks } from './trafficRisk';
 import { addMissingBindings } from './untracedChanges';
 import { addWarnings } from './warningEvents';
-import { without } from './writtenObject';
+import { fieldsFor } from './writtenObject';
 
 /** The number of problems that are explained, the worst first; and of problems and folded changes that are listed. */
 const [maxExplained, maxListed] = [100, 20];
@@ -154,7 +154,7 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
 async function markExisting({ until }: TimelineFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
   const deletions = all.filter(({ cause }) => cause.action === 'deleted');
   await mapAtOnce(deletions, objectsAtOnce, async ({ cause }) => {
-    const now = await objects.read({ key: cause.key, revision: until }, without.content);
+    const now = await objects.read({ key: cause.key, revision: until }, fieldsFor.metadata);
     cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
   });
 }

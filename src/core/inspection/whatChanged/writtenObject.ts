@@ -4,39 +4,42 @@ import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodePartly } from '../../kubernetes/decodeValue';
 import { equalJson, fieldAt, type JsonObject, type JsonValue, listAt, objectAt, textAt } from '../../kubernetes/json';
 import { ProblemError } from '../../kubernetes/problem';
-import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import { managedFieldsBytes } from '../../kubernetes/protobuf/decodeMessage';
 import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
+import { FieldSelection, selectFields } from '../../kubernetes/protobuf/fieldSelection';
 import type { Check } from '../../kubernetes/protobuf/isIntact';
 import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
 import { wholeObject } from '../../kubernetes/secrets/shownValue';
 
 const fieldsWithoutContent: ReadonlySet<string> = new Set(['metadata', 'status', 'apiVersion']);
 
-const templateFields: ReadonlySet<string> = new Set(['template', 'containers', 'volumes']);
-
 /** The maximum size of a value to decode, in bytes. It is the default limit of etcd. */
 const maxDecoded = 1.5 * 1024 * 1024;
 
-/** The fields that a rule can skip when it decodes a value. `fieldsV1` takes longest, because it lists the fields of a manager in JSON. */
-export const without = {
-  nothing: () => false,
-  managedFields: name => name === 'managedFields',
-  metadata: name => name === 'metadata',
-  status: (name, depth) => name === 'fieldsV1' || (depth === 1 && name === 'status'),
-  templates: (name, depth) => name === 'fieldsV1' || (depth === 2 && templateFields.has(name)),
-  content: (name, depth) => name === 'fieldsV1' || (depth === 1 && name !== 'metadata'),
-} satisfies Record<string, OmitsField>;
+/** It takes longest, because it lists the fields of a manager in JSON. */
+const ownedFields = 'metadata.managedFields.fieldsV1';
 
-export function decodedIn(value: Uint8Array | undefined, omits: OmitsField, check?: Check): DecodedValue | undefined {
-  return value && value.length <= maxDecoded ? decodePartly(value, omits, check) : undefined;
+/** The fields that the rules read. Those that compare two values, or search one, need nearly all of them. */
+export const fieldsFor = {
+  managers: FieldSelection.all,
+  object: FieldSelection.all.without('metadata.managedFields'),
+  comparison: FieldSelection.all.without(ownedFields, 'status'),
+  state: FieldSelection.all.without(ownedFields, 'spec.template', 'spec.containers', 'spec.volumes'),
+  metadata: selectFields('metadata').without(ownedFields),
+  lease: selectFields('spec.renewTime', 'spec.holderIdentity'),
+} satisfies Record<string, FieldSelection>;
+
+export function decodedIn(
+  value: Uint8Array | undefined,
+  fields: FieldSelection,
+  check?: Check,
+): DecodedValue | undefined {
+  return value && value.length <= maxDecoded ? decodePartly(value, fields, check) : undefined;
 }
 
 /** Returns undefined for a value that is missing, encrypted, or no object. */
-export function objectIn(
-  value: Uint8Array | undefined,
-  omits: OmitsField = without.managedFields,
-): JsonObject | undefined {
-  return wholeObject(decodedIn(value, omits));
+export function objectIn(value: Uint8Array | undefined, fields = fieldsFor.object): JsonObject | undefined {
+  return wholeObject(decodedIn(value, fields));
 }
 
 /** Returns a reason if it is a single word, as the reasons of Kubernetes are. Free text is dropped, because it can quote secrets. */

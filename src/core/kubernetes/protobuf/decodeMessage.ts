@@ -17,6 +17,7 @@ import { isJsonObject, type JsonValue, setProperty } from '../json';
 import { parseJson } from '../parseJson';
 import { corruptions, maxNesting, type Problem, ProblemError, pathText } from '../problem';
 import { type FieldType, findMessage, type MessageType } from '../schema/schema';
+import { skippedField } from './fieldSelection';
 import {
   emptyList,
   formatDuration,
@@ -67,21 +68,13 @@ export interface DecodedMessage {
   readonly problem: Problem | undefined;
 }
 
-/** Returns true for a field that the caller does not need. Those of the object itself have depth 1. Fields without a name in JSON are always read. */
-export type OmitsField = (name: string, depth: number) => boolean;
-
 /**
+ * @param type See `FieldSelection.narrow` to decode only some fields.
  * @param bytes the whole value; offsets count from its beginning.
  * @throws {ProblemError} if the message is too large or nested too deep.
  */
-export function decodeMessage(
-  type: MessageType,
-  bytes: Uint8Array,
-  start: number,
-  end: number,
-  omits?: OmitsField,
-): DecodedMessage {
-  const decoder = new Decoder(new WireReader(bytes, start, end), omits);
+export function decodeMessage(type: MessageType, bytes: Uint8Array, start: number, end: number): DecodedMessage {
+  const decoder = new Decoder(new WireReader(bytes, start, end));
   const object = decoder.readableObject(type);
   return { object, unknownFields: decoder.unknownFields, problem: decoder.problem };
 }
@@ -168,10 +161,7 @@ class Decoder {
   private badTexts = 0;
   private keepsReadable = false;
 
-  constructor(
-    private readonly reader: WireReader,
-    private readonly omits?: OmitsField,
-  ) {}
+  constructor(private readonly reader: WireReader) {}
 
   readableObject(type: MessageType): MutableObject {
     this.keepsReadable = true;
@@ -225,7 +215,7 @@ class Decoder {
       if (field === undefined) {
         reader.skip(tag);
         this.addUnknown(tag >>> 3, start);
-      } else if (this.omits?.(field.name, this.depth) && type.json === 'object' && !field.isInline) {
+      } else if (field === skippedField) {
         reader.skip(tag);
       } else {
         this.readField(field, tag & 7, object);

@@ -2,11 +2,12 @@
  * Checks a message without building its object. It accepts only what an API server writes. For anything else, the decoder decides, so the two
  * need to agree only about what is intact.
  */
-import { maxNesting, problemOf } from '../problem';
+import { latin1FromBytes } from '../../base/bytes';
+import { maxNesting } from '../problem';
 import type { FieldType, MessageType } from '../schema/schema';
 import { maxMessages } from './decodeMessage';
 import { canonicalQuantity } from './quantity';
-import { WireReader, wireType } from './wireReader';
+import { wireType } from './wireReader';
 
 /** Well below the limit of the decoder. */
 const maxDepth = maxNesting / 2;
@@ -14,157 +15,233 @@ const maxDepth = maxNesting / 2;
 /** `structure` omits embedded JSON, whose errors affect no other field. */
 export type Check = 'structure' | 'everything';
 
+/** What follows a tag. It is an enum, because the bundle then has numbers in the loop that reads every field of a cluster. */
+enum Rule {
+  Refuse,
+  Bytes,
+  Number,
+  Seconds,
+  Message,
+  Quantity,
+  Json,
+}
+
+/** A message type as tables, by tag. */
+interface Rules {
+  readonly rules: Uint8Array;
+  /** True if it must have no other fields than those in `rules`. */
+  readonly isClosed: boolean;
+  /** For each {@link Rule.Message}. */
+  readonly messages: (Rules | undefined)[];
+}
+
+/** How many more messages the current object can have. No caller awaits between setting and using it. */
+let messagesLeft = 0;
+
 /** Returns true if `decodeMessage` certainly finds no problem in a range of bytes. */
 export function isIntact(type: MessageType, bytes: Uint8Array, start: number, end: number, check: Check): boolean {
-  try {
-    return new Walk(new WireReader(bytes, start, end), check).message(type, end, 0);
-  } catch (error) {
-    problemOf(error);
+  messagesLeft = maxMessages;
+  return isMessage(rulesOfType(type), bytes, start, end, 0, check === 'everything');
+}
+
+function isMessage(
+  { rules, isClosed, messages }: Rules,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  depth: number,
+  checksJson: boolean,
+): boolean {
+  if (depth >= maxDepth || --messagesLeft <= 0) {
     return false;
   }
-}
-
-/** Each method reads up to `end`, and returns false if a field crosses it. */
-class Walk {
-  private messages = 0;
-
-  constructor(
-    private readonly reader: WireReader,
-    private readonly check: Check,
-  ) {}
-
-  /** The wire types are numbers here, for the reason given at {@link isFieldSet}. */
-  message({ fields }: MessageType, end: number, depth: number): boolean {
-    const { reader } = this;
-    const { bytes } = reader;
-    let at = reader.position;
-    let isGood = depth < maxDepth && ++this.messages < maxMessages;
-    while (isGood && at + 1 < end) {
-      let tag = bytes[at++] as number;
-      if (tag >= 0x80) {
-        tag += ((bytes[at++] as number) - 1) << 7;
-      }
-      const field = fields[tag >>> 3];
-      const length = bytes[at] as number;
-      // Most fields are short strings.
-      if ((tag & 7) === 2 && length < 0x80 && field !== undefined && field.type === 'string' && field.shape !== 'map') {
-        at += 1 + length;
-      } else {
-        reader.position = at;
-        isGood = this.field(field, tag, depth);
-        at = reader.position;
-      }
-    }
-    reader.position = at;
-    return isGood && at === end;
-  }
-
-  private field(field: FieldType | undefined, tag: number, depth: number): boolean {
-    if (field === undefined) {
-      this.reader.skip(tag);
-      // No field has the number 0, and only tags of up to two bytes were read completely.
-      return tag >= 8 && tag < 1 << 14;
-    }
-    return field.shape === 'map' ? this.entry(field, tag & 7, depth) : this.value(field, tag & 7, depth);
-  }
-
-  private entry(field: FieldType, wire: number, depth: number): boolean {
-    const { reader } = this;
-    const end = reader.uint32() + reader.position;
-    if (wire !== wireType.bytes || reader.tag() !== (1 << 3) + wireType.bytes) {
-      return false;
-    }
-    reader.lengthDelimited();
-    const tag = reader.tag();
-    return tag >>> 3 === 2 && this.value(field, tag & 7, depth) && reader.position === end;
-  }
-
-  private value({ type, message }: FieldType, wire: number, depth: number): boolean {
-    const { reader } = this;
-    if (wire !== wireType.bytes) {
-      reader.uint32();
-      return wire === wireType.varint && (type === 'bool' || type === 'int32' || type === 'int64');
-    }
-    const start = reader.lengthDelimited();
-    if (type === 'string' || type === 'bytes') {
-      return true;
-    }
-    const end = reader.position;
-    reader.position = start;
-    return message ? this.message(message, end, depth + 1) : this.special(type, end);
-  }
-
-  private special(type: FieldType['type'], end: number): boolean {
-    const { reader } = this;
-    if (type === 'RawJson' || type === 'Quantity') {
-      const isText = reader.tag() === (1 << 3) + wireType.bytes;
-      const start = reader.lengthDelimited();
-      return (
-        isText &&
-        reader.position === end &&
-        (type === 'RawJson'
-          ? this.check === 'structure' || isFieldSet(reader.bytes, start, end)
-          : canonicalQuantity(shortText(reader.bytes, start, end)) !== undefined)
-      );
-    }
-    const isTime = type === 'Time' || type === 'MicroTime';
-    while (reader.position < end) {
-      const start = reader.position;
-      reader.skip(reader.tag());
-      // A tag and five bytes reach until the year 3058.
-      if (isTime && reader.position - start > 6) {
+  let at = start;
+  while (at + 1 < end) {
+    let tag = bytes[at++] as number;
+    if (tag >= 0x80) {
+      const high = bytes[at++] as number;
+      if (high >= 0x80 || at === end) {
         return false;
       }
+      tag += (high - 1) << 7;
     }
-    return reader.position === end && (isTime || type === 'Duration' || type === 'IntOrString');
+    if (isClosed && tag >= rules.length) {
+      return false;
+    }
+    const rule = tag < rules.length ? (rules[tag] as Rule) : ruleOfUnknownField(tag);
+    if (rule === Rule.Number || rule === Rule.Seconds) {
+      // Five bytes reach until the year 3058.
+      at = endOfVarint(bytes, at, Math.min(end, at + (rule === Rule.Seconds ? 5 : 10)));
+      if (at < 0) {
+        return false;
+      }
+      continue;
+    }
+    let length = bytes[at++] as number;
+    for (let shift = 7; length >>> shift !== 0 && shift < 28 && at < end; shift += 7) {
+      length += ((bytes[at++] as number) - 1) << shift;
+    }
+    // A length that ends too early has kept the bit that announces its next byte.
+    if ((bytes[at - 1] as number) >= 0x80 || length > end - at) {
+      return false;
+    }
+    const contentEnd = at + length;
+    switch (rule) {
+      case Rule.Bytes:
+        break;
+      case Rule.Message:
+        if (!isMessage(messages[tag] as Rules, bytes, at, contentEnd, depth + 1, checksJson)) {
+          return false;
+        }
+        break;
+      case Rule.Quantity:
+        if (!isQuantity(bytes, at, contentEnd)) {
+          return false;
+        }
+        break;
+      case Rule.Json:
+        if (checksJson && !isFieldSet(bytes, at, contentEnd)) {
+          return false;
+        }
+        break;
+      default:
+        return false;
+    }
+    at = contentEnd;
+  }
+  return at === end;
+}
+
+/** Returns the offset after a varint; -1 if it does not end before `limit`. */
+function endOfVarint(bytes: Uint8Array, start: number, limit: number): number {
+  for (let at = start; at < limit; at++) {
+    if ((bytes[at] as number) < 0x80) {
+      return at + 1;
+    }
+  }
+  return -1;
+}
+
+function ruleOfUnknownField(tag: number): Rule {
+  // No field has the number 0.
+  if (tag < 8) {
+    return Rule.Refuse;
+  }
+  if ((tag & 7) === wireType.bytes) {
+    return Rule.Bytes;
+  }
+  return (tag & 7) === wireType.varint ? Rule.Number : Rule.Refuse;
+}
+
+const rulesByType = new Map<MessageType, Rules>();
+
+function rulesOfType(type: MessageType): Rules {
+  const known = rulesByType.get(type);
+  if (known) {
+    return known;
+  }
+  const rules = createRules(type.fields.length);
+  // It is stored before its fields are added, because messages can contain themselves.
+  rulesByType.set(type, rules);
+  for (const [number, field] of type.fields.entries()) {
+    if (field) {
+      setRule(rules, number, field.shape === 'map' ? smallMessage(Rule.Bytes, ruleOfValue(field)) : ruleOfValue(field));
+    }
+  }
+  return rules;
+}
+
+/** Returns the rules of a message in which all fields are unknown. */
+function createRules(numbers: number): Rules {
+  const rules = Uint8Array.from({ length: 8 * numbers }, (_, tag) => ruleOfUnknownField(tag));
+  return { rules, isClosed: false, messages: Array.from(rules, () => undefined) };
+}
+
+function setRule({ rules, messages }: Rules, number: number, rule: Rule | Rules): void {
+  const isVarint = rule === Rule.Number || rule === Rule.Seconds;
+  const tag = 8 * number + (isVarint ? wireType.varint : wireType.bytes);
+  rules.fill(Rule.Refuse, 8 * number, 8 * number + 8);
+  if (typeof rule === 'number') {
+    rules[tag] = rule;
+  } else {
+    rules[tag] = Rule.Message;
+    messages[tag] = rule;
   }
 }
 
-/** Returns a few bytes as text; empty for more. The reader would convert the whole message for this. */
-function shortText(bytes: Uint8Array, start: number, end: number): string {
+/** @param fields From the number 1 on. */
+function smallMessage(...fields: readonly (Rule | Rules)[]): Rules {
+  const rules = createRules(fields.length + 1);
+  for (const [index, rule] of fields.entries()) {
+    setRule(rules, index + 1, rule);
+  }
+  return rules;
+}
+
+/** A quantity or a JSON text is the only field of its message. */
+const rulesOfSpecialTypes = {
+  time: smallMessage(Rule.Seconds, Rule.Number),
+  numbers: smallMessage(),
+  quantity: { ...smallMessage(Rule.Quantity), isClosed: true },
+  json: { ...smallMessage(Rule.Json), isClosed: true },
+};
+
+function ruleOfValue({ type, message }: FieldType): Rule | Rules {
+  switch (type) {
+    case 'string':
+    case 'bytes':
+      return Rule.Bytes;
+    case 'bool':
+    case 'int32':
+    case 'int64':
+      return Rule.Number;
+    case 'Time':
+    case 'MicroTime':
+      return rulesOfSpecialTypes.time;
+    case 'Duration':
+    case 'IntOrString':
+      return rulesOfSpecialTypes.numbers;
+    case 'Quantity':
+      return rulesOfSpecialTypes.quantity;
+    case 'RawJson':
+      return rulesOfSpecialTypes.json;
+    default:
+      return message ? rulesOfType(message) : Rule.Refuse;
+  }
+}
+
+const maxQuantityBytes = 20;
+
+function isQuantity(bytes: Uint8Array, start: number, end: number): boolean {
+  if (end - start > maxQuantityBytes) {
+    return false;
+  }
   let text = '';
-  for (let at = start; at < end && end - start < 20; at++) {
+  for (let at = start; at < end; at++) {
     text += String.fromCharCode(bytes[at] as number);
   }
-  return text;
+  return canonicalQuantity(text) !== undefined;
+}
+
+/** The fields of a Pod in a CronJob have 13 levels. */
+const maxFieldSetDepth = 16;
+/** The expression needs memory for each name. */
+const maxFieldSetBytes = 256 * 1024;
+const fieldSet = new RegExp(`^${fieldSetPattern(maxFieldSetDepth)}$`);
+
+function fieldSetPattern(depth: number): string {
+  if (depth === 0) {
+    return '{}';
+  }
+  const letters = String.raw`[^"\\\0-\x1f]*`;
+  const name = String.raw`"${letters}(?:\\"${letters})*"`;
+  return `{(?:${name}:${fieldSetPattern(depth - 1)}(?:,(?=")|(?=})))*}`;
 }
 
 /**
- * Returns true for JSON of only nested objects, as in managedFields (metav1.FieldsV1), whose names escape nothing but quotes. This loop reads
- * half of a cluster's bytes. Its characters are numbers, because constants of a module become variables in the bundle.
+ * Returns true for JSON of only nested objects, as in managedFields (metav1.FieldsV1), whose names escape nothing but quotes. These are half
+ * of a cluster's bytes, and an expression reads them in two thirds of the time of a loop.
  */
 function isFieldSet(bytes: Uint8Array, start: number, end: number): boolean {
-  let at = start;
-  let depth = 0;
-  while (bytes[at++] === 0x7b /* { */ && ++depth < maxDepth) {
-    const opened = depth;
-    for (; depth > 0 && bytes[at] === 0x7d /* } */; at++) {
-      depth--;
-    }
-    if (depth === 0) {
-      return at === end;
-    }
-    if ((depth < opened && bytes[at++] !== 0x2c) /* , */ || bytes[at++] !== 0x22 /* " */) {
-      return false;
-    }
-    at = endOfName(bytes, at, end);
-    if (at >= end || bytes[at++] !== 0x3a /* : */) {
-      return false;
-    }
-  }
-  return false;
-}
-
-/** Returns the offset after the closing quote; `end` if there is none. */
-function endOfName(bytes: Uint8Array, start: number, end: number): number {
-  for (let at = start; at < end; at++) {
-    const byte = bytes[at] as number;
-    if (byte === 0x22) {
-      return at + 1;
-    }
-    if (byte < 0x20 || (byte === 0x5c /* \ */ && bytes[++at] !== 0x22)) {
-      break;
-    }
-  }
-  return end;
+  return end - start <= maxFieldSetBytes && fieldSet.test(latin1FromBytes(bytes.subarray(start, end)));
 }

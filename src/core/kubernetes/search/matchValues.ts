@@ -9,6 +9,7 @@ import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent, unescapedYaml } from '../layers/valueText';
 import { findOneLineJson } from '../plainJson/formatJson';
 import { hasEnvelope } from '../protobuf/envelope';
+import { type FieldSelection, selectFields } from '../protobuf/fieldSelection';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
 import { isSecretKind, isSecretObject, secretDataOf } from '../secrets/secretContent';
@@ -71,12 +72,19 @@ function decodeAll(values: readonly Uint8Array[], query: ValueQuery, maxUnpacked
   });
 }
 
+const fieldsOfQueries = new WeakMap<ValueQuery, FieldSelection>();
+/** A path can have any length. Everything below this many of its names is decoded. */
+const maxSelectedDepth = 16;
+
 /** Returns the path of a query in an object, if that shows that it does not match. Only a match requires the whole object, for its lines. */
 function withoutMatch(value: Uint8Array, query: ValueQuery): DecodedValue | undefined {
   if (query.kind !== 'field' || !hasEnvelope(value)) {
     return undefined;
   }
-  const part = decodePartly(value, name => !query.path.includes(name), 'structure');
+  const fields =
+    fieldsOfQueries.get(query) ?? selectFields(query.path.join('.').split('.', maxSelectedDepth).join('.'));
+  fieldsOfQueries.set(query, fields);
+  const part = decodePartly(value, fields, 'structure');
   return isSecretKind(part.kind) || fieldsThatMatch(part.object ?? null, query).length > 0 ? undefined : part;
 }
 

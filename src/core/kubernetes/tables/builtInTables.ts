@@ -13,7 +13,7 @@ import {
   textAt,
   timeAt,
 } from '../json';
-import type { OmitsField } from '../protobuf/decodeMessage';
+import type { FieldSelection } from '../protobuf/fieldSelection';
 import type { RegistryKey } from '../registryPath';
 import { formatTargets } from './autoscalerTargets';
 import { type Cell, formatKubectlDuration } from './cells';
@@ -21,6 +21,7 @@ import { podTable } from './podTable';
 import { formatLabelSelector, formatLabels } from './selectorCells';
 import {
   ageSince,
+  commonFields,
   findStatusCondition,
   isConditionTrue,
   none,
@@ -39,12 +40,20 @@ type Judge = (object: JsonValue) => Omit<ObjectSummary, 'cells'>;
 const unset = '<unset>';
 const age = objectAge;
 
-function table(columns: Columns, judge?: Judge, traits?: Pick<TableLayout, 'hidesName'>): TableLayouts {
+/** @param paths The fields that the columns and the judge read, besides the {@link commonFields}. */
+function table(
+  paths: readonly string[],
+  columns: Columns,
+  judge?: Judge,
+  traits?: Pick<TableLayout, 'hidesName'>,
+): TableLayouts {
+  const fields = commonFields.with(...paths);
   const all = Object.entries(columns).map(([title, column]) =>
     'wide' in column ? { title, isWide: true, read: column.wide } : { title, isWide: false, read: column },
   );
   const layOut = (shown: typeof all): TableLayout => ({
     ...traits,
+    fields,
     columns: shown.map(({ title, isWide }) => ({ title, isWide })),
     summarize: object => ({ cells: shown.map(({ read }) => read(object)), ...judge?.(object) }),
   });
@@ -99,6 +108,13 @@ function workloadColumns(spec = 'spec'): Columns {
   const path = `${spec}.selector`.split('.');
   return { ...containerColumns(spec), SELECTOR: { wide: object => formatLabelSelector(objectAt(object, ...path)) } };
 }
+
+/** Returns the fields of {@link workloadColumns}. */
+function templateFields(spec = 'spec'): readonly string[] {
+  return [`${spec}.selector`, `${spec}.template.spec.containers.name`, `${spec}.template.spec.containers.image`];
+}
+
+const workloadFields = ['spec.replicas', 'status', ...templateFields()];
 
 const replicaCounts: Columns = {
   DESIRED: countIn('spec.replicas'),
@@ -216,6 +232,7 @@ const volumeClasses: Columns = {
   VOLUMEATTRIBUTESCLASS: textIn('spec.volumeAttributesClassName', unset),
 };
 
+const volumeFields = ['metadata.annotations', 'spec', 'status'];
 const volumeMode = textIn('spec.volumeMode', 'Filesystem');
 
 function namespacedName(reference: JsonValue): string {
@@ -229,6 +246,22 @@ function volumeClaim(volume: JsonValue): string {
 
 const entryCount: ReadCell = object =>
   String(Object.keys({ ...objectAt(object, 'data'), ...objectAt(object, 'binaryData') }).length);
+
+const eventFields = [
+  'metadata.name',
+  'type',
+  'reason',
+  'message',
+  'involvedObject',
+  'source',
+  'reportingComponent',
+  'reportingInstance',
+  'count',
+  'series',
+  'eventTime',
+  'firstTimestamp',
+  'lastTimestamp',
+];
 
 const lastSeen: ReadCell = event =>
   ageSince(
@@ -261,7 +294,7 @@ function subjects(kind: string, format = textIn('name')): ReadCell {
       .join(', ');
 }
 
-const bindingTable = table({
+const bindingTable = table(['roleRef', 'subjects'], {
   ROLE: referenceIn('roleRef'),
   AGE: age,
   USERS: { wide: subjects('User') },
@@ -274,6 +307,7 @@ const tables = new Map<string, TableLayouts>(
   Object.entries({
     pods: podTable,
     deployments: table(
+      workloadFields,
       {
         READY: readyReplicas,
         'UP-TO-DATE': countIn('status.updatedReplicas'),
@@ -283,13 +317,15 @@ const tables = new Map<string, TableLayouts>(
       },
       judgeReplicas,
     ),
-    statefulsets: table({ READY: readyReplicas, AGE: age, ...containerColumns() }, judgeReplicas),
-    replicasets: table({ ...replicaCounts, ...workloadColumns() }, judgeReplicas),
+    statefulsets: table(workloadFields, { READY: readyReplicas, AGE: age, ...containerColumns() }, judgeReplicas),
+    replicasets: table(workloadFields, { ...replicaCounts, ...workloadColumns() }, judgeReplicas),
     replicationcontrollers: table(
+      workloadFields,
       { ...replicaCounts, ...containerColumns(), SELECTOR: { wide: labelsIn('spec.selector') } },
       judgeReplicas,
     ),
     daemonsets: table(
+      [...workloadFields, 'spec.template.spec.nodeSelector'],
       {
         DESIRED: countIn('status.desiredNumberScheduled'),
         CURRENT: countIn('status.currentNumberScheduled'),
@@ -303,6 +339,7 @@ const tables = new Map<string, TableLayouts>(
       object => judgeReplicas(object, ['status.numberReady', 'status.desiredNumberScheduled']),
     ),
     jobs: table(
+      [...workloadFields, 'spec.parallelism', 'spec.completions'],
       { STATUS: jobStatus, COMPLETIONS: jobCompletions, DURATION: jobDuration, AGE: age, ...workloadColumns() },
       judgeBy(jobStatus, {
         Running: 'good',
@@ -313,16 +350,19 @@ const tables = new Map<string, TableLayouts>(
         FailureTarget: 'bad',
       }),
     ),
-    cronjobs: table({
-      SCHEDULE: textIn('spec.schedule'),
-      TIMEZONE: textIn('spec.timeZone', none),
-      SUSPEND: object => (objectAt(object, 'spec').suspend ? 'True' : 'False'),
-      ACTIVE: object => String(listAt(object, 'status', 'active').length),
-      'LAST SCHEDULE': lastSchedule,
-      AGE: age,
-      ...workloadColumns('spec.jobTemplate.spec'),
-    }),
-    horizontalpodautoscalers: table({
+    cronjobs: table(
+      ['spec.schedule', 'spec.timeZone', 'spec.suspend', 'status', ...templateFields('spec.jobTemplate.spec')],
+      {
+        SCHEDULE: textIn('spec.schedule'),
+        TIMEZONE: textIn('spec.timeZone', none),
+        SUSPEND: object => (objectAt(object, 'spec').suspend ? 'True' : 'False'),
+        ACTIVE: object => String(listAt(object, 'status', 'active').length),
+        'LAST SCHEDULE': lastSchedule,
+        AGE: age,
+        ...workloadColumns('spec.jobTemplate.spec'),
+      },
+    ),
+    horizontalpodautoscalers: table(['spec', 'status'], {
       REFERENCE: referenceIn('spec.scaleTargetRef'),
       TARGETS: formatTargets,
       MINPODS: countIn('spec.minReplicas'),
@@ -330,7 +370,7 @@ const tables = new Map<string, TableLayouts>(
       REPLICAS: countIn('status.currentReplicas'),
       AGE: age,
     }),
-    services: table({
+    services: table(['spec', 'status.loadBalancer'], {
       TYPE: textIn('spec.type'),
       'CLUSTER-IP': textIn('spec.clusterIP', none),
       'EXTERNAL-IP': externalAddresses,
@@ -338,7 +378,7 @@ const tables = new Map<string, TableLayouts>(
       AGE: age,
       SELECTOR: { wide: labelsIn('spec.selector') },
     }),
-    ingresses: table({
+    ingresses: table(['spec.ingressClassName', 'spec.rules.host', 'spec.tls', 'status'], {
       CLASS: textIn('spec.ingressClassName', none),
       HOSTS: ingressHosts,
       ADDRESS: object => listBalancers(object).join(),
@@ -346,6 +386,7 @@ const tables = new Map<string, TableLayouts>(
       AGE: age,
     }),
     nodes: table(
+      ['metadata.labels', 'spec.unschedulable', 'status.conditions', 'status.addresses', 'status.nodeInfo'],
       {
         STATUS: nodeStatus,
         ROLES: nodeRoles,
@@ -360,10 +401,12 @@ const tables = new Map<string, TableLayouts>(
       judgeBy(nodeStatus, { Ready: 'good', NotReady: 'bad', 'NotReady,SchedulingDisabled': 'bad' }),
     ),
     namespaces: table(
+      ['status.phase'],
       { STATUS: textIn('status.phase'), AGE: age },
       judgeBy(textIn('status.phase'), { Active: 'good' }),
     ),
     persistentvolumes: table(
+      volumeFields,
       {
         CAPACITY: textIn('spec.capacity.storage', '0'),
         'ACCESS MODES': accessModes('spec'),
@@ -378,6 +421,7 @@ const tables = new Map<string, TableLayouts>(
       judgeVolume,
     ),
     persistentvolumeclaims: table(
+      volumeFields,
       {
         STATUS: volumePhase,
         VOLUME: textIn('spec.volumeName'),
@@ -389,11 +433,12 @@ const tables = new Map<string, TableLayouts>(
       },
       judgeVolume,
     ),
-    configmaps: table({ DATA: entryCount, AGE: age }),
-    secrets: table({ TYPE: textIn('type'), DATA: entryCount, AGE: age }),
+    configmaps: table(['data', 'binaryData'], { DATA: entryCount, AGE: age }),
+    secrets: table(['type', 'data'], { TYPE: textIn('type'), DATA: entryCount, AGE: age }),
     rolebindings: bindingTable,
     clusterrolebindings: bindingTable,
     events: table(
+      eventFields,
       {
         'LAST SEEN': lastSeen,
         TYPE: textIn('type'),
@@ -416,23 +461,16 @@ const tables = new Map<string, TableLayouts>(
 );
 
 /** For all other resources. */
-export const ageTable = table({ AGE: age });
+export const ageTable = table([], { AGE: age });
 
 /** A custom resource can have the name of a built-in one, as the Services of Knative have. */
 export function findBuiltInTable({ resource, what }: RegistryKey): TableLayouts | undefined {
   return what === 'customResource' ? undefined : tables.get(resource);
 }
 
-const omitsManagedFields: OmitsField = name => name === 'managedFields';
-
-/** Decodes what a table needs of a value. Never write the result back. */
-export function decodeForTable(layout: TableLayout, value: Uint8Array, { withLabels = false } = {}): DecodedValue {
-  const { omits = omitsManagedFields } = layout;
-  return decodePartly(
-    value,
-    withLabels ? (name, depth) => name !== 'labels' && omits(name, depth) : omits,
-    'structure',
-  );
+/** Decodes the fields of a table, and checks the others. Never write the result back. */
+export function decodeForTable(fields: FieldSelection, value: Uint8Array): DecodedValue {
+  return decodePartly(value, fields, 'structure');
 }
 
 /** Like the `summarize` of a layout, with the state of an object whose table does not show that it is being deleted. */

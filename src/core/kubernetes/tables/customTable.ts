@@ -1,6 +1,7 @@
 /** The table of a custom resource. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresource/tableconvertor. */
 
 import { type JsonValue, objectAt, objectsAt, textAt } from '../json';
+import { FieldSelection } from '../protobuf/fieldSelection';
 import { ageTable } from './builtInTables';
 import type { Cell } from './cells';
 import { compileJsonPath } from './jsonPath';
@@ -29,6 +30,8 @@ export function readCustomTable(definition: JsonValue | undefined, width: TableW
     }));
   return {
     columns: columns.map(({ title, isWide }) => ({ title, isWide })),
+    // A definition can name any field.
+    fields: FieldSelection.all,
     summarize: object => ({
       cells: columns.map(({ type, select }) => (select ? makeCell(type, select(object)[0]) : '<unsupported>')),
     }),

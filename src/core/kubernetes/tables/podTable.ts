@@ -14,6 +14,7 @@ import {
 } from '../json';
 import type { Cell } from './cells';
 import {
+  commonFields,
   findStatusCondition,
   isConditionTrue,
   none,
@@ -24,17 +25,39 @@ import {
   type TableLayouts,
 } from './tableLayout';
 
-/** Most of a Pod is the specification of its containers. */
-const usedFields = new Set(
-  `metadata creationTimestamp deletionTimestamp spec containers initContainers name restartPolicy status phase reason conditions type
-  containerStatuses initContainerStatuses state lastState waiting running terminated exitCode signal finishedAt ready started restartCount`.split(
-    /\s+/,
-  ),
+const fieldsOfContainerStatus = [
+  'name',
+  'ready',
+  'started',
+  'restartCount',
+  'state.waiting.reason',
+  'state.running',
+  'state.terminated.reason',
+  'state.terminated.signal',
+  'state.terminated.exitCode',
+  'lastState.terminated.finishedAt',
+];
+
+const narrowFields = commonFields.with(
+  'spec.containers.name',
+  'spec.initContainers.name',
+  'spec.initContainers.restartPolicy',
+  'status.phase',
+  'status.reason',
+  'status.conditions.type',
+  'status.conditions.status',
+  'status.conditions.reason',
+  ...fieldsOfContainerStatus.map(path => `status.containerStatuses.${path}`),
+  ...fieldsOfContainerStatus.map(path => `status.initContainerStatuses.${path}`),
 );
-const wideFields = new Set([
-  ...usedFields,
-  ...'podIP podIPs ip nodeName nominatedNodeName readinessGates conditionType'.split(' '),
-]);
+
+const wideFields = narrowFields.with(
+  'spec.nodeName',
+  'spec.readinessGates',
+  'status.podIP',
+  'status.podIPs',
+  'status.nominatedNodeName',
+);
 
 /** The states that a healthy Pod passes through. */
 const transient =
@@ -43,7 +66,7 @@ const transient =
 const narrow: TableLayout = {
   columns: ['READY', 'STATUS', 'RESTARTS', 'AGE'].map(title => ({ title, isWide: false })),
   showsDeletion: true,
-  omits: name => !usedFields.has(name),
+  fields: narrowFields,
   summarize: summarizePod,
 };
 
@@ -53,7 +76,7 @@ const wide: TableLayout = {
     ...['IP', 'NODE', 'NOMINATED NODE', 'READINESS GATES'].map(title => ({ title, isWide: true })),
   ],
   showsDeletion: true,
-  omits: name => !wideFields.has(name),
+  fields: wideFields,
   summarize: pod => {
     const summary = summarizePod(pod);
     return { ...summary, cells: [...summary.cells, ...readWideCells(pod)] };

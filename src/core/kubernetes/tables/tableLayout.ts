@@ -1,5 +1,5 @@
 import { type JsonObject, type JsonValue, objectsAt, timeAt } from '../json';
-import type { OmitsField } from '../protobuf/decodeMessage';
+import { type FieldSelection, selectFields } from '../protobuf/fieldSelection';
 import type { Cell } from './cells';
 
 /** `neutral` for what has ended well, and for kinds that have no state. */
@@ -30,13 +30,16 @@ export interface TableLayout {
   readonly hidesName?: boolean;
   /** True if its status takes into account that an object is being deleted. */
   readonly showsDeletion?: boolean;
-  /** The fields that need not be decoded, if there are more than `managedFields`. */
-  readonly omits?: OmitsField;
+  /** What `summarize` reads. */
+  readonly fields: FieldSelection;
   /** Takes an object of any shape. */
   summarize(object: JsonValue): ObjectSummary;
 }
 
 export type TableLayouts = Readonly<Record<TableWidth, TableLayout>>;
+
+/** Every row has an age, and says if its object is being deleted. */
+export const commonFields = selectFields('metadata.creationTimestamp', 'metadata.deletionTimestamp');
 
 export const none = '<none>';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { summarizeObject } from '../../../../src/core/inspection/leftovers/objectFacts';
 import { decodeCreated } from '../../../../src/core/inspection/whatChanged/objectChanges';
-import { decodedIn, without } from '../../../../src/core/inspection/whatChanged/writtenObject';
+import { decodedIn, fieldsFor } from '../../../../src/core/inspection/whatChanged/writtenObject';
 import { corruptedAt } from '../../../../src/core/kubernetes/corruption';
 import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
 import { decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
@@ -12,6 +12,7 @@ import { writeOrigin } from '../../../../src/core/kubernetes/diff/writeOrigin';
 import { parseJson } from '../../../../src/core/kubernetes/parseJson';
 import { maxNesting } from '../../../../src/core/kubernetes/problem';
 import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
+import { FieldSelection } from '../../../../src/core/kubernetes/protobuf/fieldSelection';
 import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
 import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
 import { wholeObject } from '../../../../src/core/kubernetes/secrets/shownValue';
@@ -39,7 +40,9 @@ describe('reading less of a value', function () {
   }
 
   it('builds no object for what is only checked, in any real Pod', () => {
-    const pods = real.map(value => decodePartly(value, () => true, 'everything')).filter(({ kind }) => kind === 'Pod');
+    const pods = real
+      .map(value => decodePartly(value, FieldSelection.none, 'everything'))
+      .filter(({ kind }) => kind === 'Pod');
     assert.deepEqual(
       [...new Set(pods.map(({ object }) => JSON.stringify(object)))],
       ['{"apiVersion":"v1","kind":"Pod"}'],
@@ -49,7 +52,7 @@ describe('reading less of a value', function () {
   it('finds the same problems and the same facts for leftovers', () => {
     for (const value of values()) {
       const keyValue = { key: emptyBytes, value, lease: 0n, version: 1n, modRevision: 1n, createRevision: 1n };
-      assert.deepEqual(decodePartly(value, () => true, 'everything').problem, whole(value).problem);
+      assert.deepEqual(decodePartly(value, FieldSelection.none, 'everything').problem, whole(value).problem);
       assert.deepEqual(summarizeObject(keyValue, value), summarizeObject(keyValue, value, whole));
     }
   });
@@ -85,7 +88,7 @@ describe('reading less of a value', function () {
       writeOrigin({ after, isNew: true }),
     ];
     for (const value of values()) {
-      assert.deepEqual(factsOf(decodeCreated(place, value)), factsOf(decodedIn(value, without.status)));
+      assert.deepEqual(factsOf(decodeCreated(place, value)), factsOf(decodedIn(value, fieldsFor.comparison)));
     }
   });
 
