@@ -1,6 +1,6 @@
 /** The one way to run a capability. Every front end gets its answer here, and so with the same names, keys and gaps. */
 
-import { EtcdscopeError } from '../core/base/errors';
+import { EtcdscopeError, hasCode } from '../core/base/errors';
 import type { AuditLog } from '../core/kubernetes/audit/auditLog';
 import type { Button } from '../report/buttons';
 import { longReplaySentence } from '../report/longReplaySentence';
@@ -101,6 +101,10 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
     try {
       return await work();
     } catch (error) {
+      if (hasCode(error, 'key.notFound')) {
+        // It can be missing because the file is corrupted.
+        await completeness.settle(host.signal);
+      }
       throw await explainDenial(completeness.explain(error), source, host.signal);
     } finally {
       replays?.dispose();
@@ -133,7 +137,15 @@ export async function prepareRun<Needs extends keyof Sources, Input, Result, Own
   return {
     named: context.named,
     answer: async () => {
-      const result = await guarded(() => capability.run(needed, input, context));
+      const run = () => guarded(() => capability.run(needed, input, context));
+      const isCorrupted = () => readsKeys && source !== undefined && isCorruptedSnapshot(source);
+      const wasCorrupted = isCorrupted();
+      let result = await run();
+      await completeness.settle(host.signal);
+      if (isCorrupted() && !wasCorrupted) {
+        // The file was checked beside the run, whose verdict has assumed that it is intact.
+        result = await run();
+      }
       const gaps = await collectGaps();
       const isDigestSkipped = source?.kind === 'snapshot' && source.integrity.isDigestSkipped === true;
       const { conceal } = context;

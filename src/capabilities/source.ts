@@ -73,9 +73,9 @@ export type Corruption = 'cutOff' | 'wrongDigest' | 'extended';
  */
 export type FileChange = 'written' | 'shorter' | 'replaced' | 'deleted';
 
-/** VS Code shows the keys of a snapshot before it has checked the file, so these fields can change while it is open. */
+/** The keys of a snapshot can be read before the file is checked, so these fields can change while it is open. */
 export interface SnapshotIntegrity {
-  /** Resolves when `corruption` is known. Never rejects. */
+  /** Resolves when `corruption` is known. In VS Code, it never rejects. Elsewhere, it does if the file cannot be read. */
   readonly checked?: Promise<void>;
   readonly corruption?: Corruption | undefined;
   /** True if the file was not compared with its digest, so that `corruption` can be missing. */

@@ -25,6 +25,7 @@ import { htmlOfReport } from '../report/writers/reportHtml';
 import { junitOfReport } from '../report/writers/reportJunit';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
+import type { DigestTiming } from '../sources/openFileSource';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
 import { refuseConvertedArguments } from './convertedArguments';
@@ -280,7 +281,8 @@ async function run(capability: AnyCapability, invocation: Invocation): Promise<n
   if (capability.needs === 'diagnostics') {
     return answer(capability, await collectDiagnostics(files, session), input, invocation);
   }
-  return answer(capability, await openSource(capability, invocation), input, invocation);
+  const file = capability.needs === 'snapshot' ? await session.sources.plainSnapshot(files) : undefined;
+  return answer(capability, file ?? (await openSource(capability, invocation)), input, invocation);
 }
 
 async function runOnNodes(
@@ -295,13 +297,11 @@ async function runOnNodes(
 }
 
 /** Opens the cluster, the snapshot or the write-ahead log of a command, and says what is special about it. */
-async function openSource(
-  { effect, skipsDigest, checkedStreams = [] }: AnyCapability,
-  { options, files, session }: Invocation,
-): Promise<Source> {
+async function openSource(capability: AnyCapability, { options, files, session }: Invocation): Promise<Source> {
   const { terminal, sources } = session;
-  const maySkipDigest = skipsDigest && !checkedStreams.includes(options.output ?? '');
-  const source = await (files.length > 0 ? sources.files(files) : sources.main(effect !== 'changes', maySkipDigest));
+  const { effect } = capability;
+  const digest = chooseDigestTiming(capability, options.output ?? '');
+  const source = await (files.length > 0 ? sources.files(files) : sources.main(effect !== 'changes', digest));
   if (permitsStaleReads(session) && source.store?.isKine === false) {
     source.store.permitStaleReads();
     terminal.warn('Possibly stale: this is read from one member, without a quorum.');
@@ -316,6 +316,15 @@ async function openSource(
     );
   }
   return source;
+}
+
+function chooseDigestTiming(capability: AnyCapability, output: string): DigestTiming {
+  if (capability.skipsDigest && !capability.checkedStreams?.includes(output)) {
+    return 'never';
+  }
+  // A report can be made again if the file turns out to be corrupted. What was printed or written cannot.
+  const isReport = capability.effect === 'reads' && capability.needs === 'keyspace' && !capability.streams?.[output];
+  return isReport ? 'beside' : 'first';
 }
 
 function permitsStaleReads({ options }: Session): boolean {

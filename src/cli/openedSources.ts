@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import type { SnapshotFile } from '../capabilities/capability';
 import type { Source } from '../capabilities/source';
 import { getOrCreate } from '../core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
@@ -11,6 +12,7 @@ import { defaultEndpoint } from '../sources/etcdctl/givenCluster';
 import { readUser } from '../sources/etcdctl/givenSettings';
 import type { TemporaryFolder } from '../sources/files/temporaryFolder';
 import { openClusterSource } from '../sources/openCluster';
+import type { DigestTiming } from '../sources/openFileSource';
 import { findProtection } from '../sources/settings/protection';
 import type { PodApprover } from '../sources/tunnels/certificatePod';
 import type { RemoteCredentials, RemoteTools } from '../sources/tunnels/openRemote';
@@ -63,14 +65,14 @@ export class OpenedSources {
   ) {}
 
   /** Opens what the options name: files, a connection of VS Code, the cluster that etcdctl would use, or else the member of this machine. */
-  async main(isReadOnly: boolean, skipsDigest = false): Promise<Source> {
+  async main(isReadOnly: boolean, digest?: DigestTiming): Promise<Source> {
     const { connection = [], snapshot = [], wal = [] } = this.options;
     const files = [...wal, ...snapshot];
     if (connection.length + Math.min(1, files.length) + Number(namesCluster(this.options)) > 1) {
       throw new UsageError('Give only one source: the options of a cluster, --connection, or --snapshot and --wal.');
     }
     if (files.length > 0) {
-      return this.files(files, skipsDigest);
+      return this.files(files, digest);
     }
     this.person.reviewSettings?.();
     const [name] = connection;
@@ -126,7 +128,7 @@ export class OpenedSources {
       : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });
   }
 
-  async files(paths: readonly string[], skipsDigest = false): Promise<OpenedSource> {
+  async files(paths: readonly string[], digest?: DigestTiming): Promise<OpenedSource> {
     const { openFileSource, looksLikeLog, withPath } = await import('../sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
@@ -144,7 +146,7 @@ export class OpenedSources {
     const name = logs.shift() ?? databases.shift() ?? '';
     const opened = await openFileSource(await this.localPath(name), {
       signal: this.signal,
-      skipsDigest,
+      digest,
       logs: await Promise.all(logs.map(path => this.localPath(path))),
       databases: await Promise.all(databases.map(path => this.localPath(path))),
     }).catch(error => Promise.reject(isElsewhere(name) ? withPath(error, name === pipeName ? 'stdin' : name) : error));
@@ -152,6 +154,25 @@ export class OpenedSources {
       ...opened,
       configuration: this.register({ ...opened.configuration, id: `file-${++this.count}`, name }),
     });
+  }
+
+  /** Returns the one file of a command without reading its keys; undefined if it is no plain database, or if there are other sources. */
+  async plainSnapshot(files: readonly string[]): Promise<SnapshotFile | undefined> {
+    const { connection = [], snapshot = [], wal = [] } = this.options;
+    const [name, ...others] = [...files, ...snapshot];
+    if (
+      name === undefined ||
+      isElsewhere(name) ||
+      others.length + connection.length + wal.length > 0 ||
+      namesCluster(this.options)
+    ) {
+      return undefined;
+    }
+    const { describePlainSnapshot } = await import('../sources/openFileSource');
+    const file = await describePlainSnapshot(resolve(name));
+    return (
+      file && { ...file, configuration: this.register({ ...file.configuration, id: `file-${++this.count}`, name }) }
+    );
   }
 
   /** Returns the absolute path of a file. A pipe, or a file of a host, is copied once. */

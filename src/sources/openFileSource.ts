@@ -1,8 +1,16 @@
 /** Opens files with the code that VS Code uses, for front ends that ask no questions. */
 
-import type { Capability } from '../capabilities/capability';
-import { type FileSource, snapshotSource, walSource } from '../capabilities/source';
-import type { LogSources } from '../report/connectionConfiguration';
+import type { SnapshotFile } from '../capabilities/capability';
+import {
+  type Corruption,
+  type FileSource,
+  type SnapshotIntegrity,
+  snapshotSource,
+  walSource,
+} from '../capabilities/source';
+import type { SnapshotStore } from '../core/snapshot';
+import { readFormat } from '../core/snapshot/archive/unpacking';
+import type { ConnectionConfiguration, LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import type { FileOpening } from './files/fileOpening';
 import { closeFile, openSnapshotFile, withPath } from './files/openFile';
@@ -14,6 +22,12 @@ export { looksLikeLog, withPath };
 
 /** Bytes. Nobody notices the time for the digest of such a file. */
 const maxAlwaysChecked = 32 * 1024 * 1024;
+
+/**
+ * When the digest of a large snapshot is checked: `first` before the source is returned, `beside` while a capability reads it, or `never`.
+ * The runner waits for `SnapshotIntegrity.checked`.
+ */
+export type DigestTiming = 'first' | 'beside' | 'never';
 
 /** `close` also deletes what was unpacked. */
 export type OpenedFileSource = FileSource & { close(): Promise<void> };
@@ -27,30 +41,29 @@ export async function openFileSource(
   {
     databases = [],
     logs = [],
-    skipsDigest,
+    digest = 'first',
     ...options
-  }: Partial<FileOpening & LogSources> & Pick<Capability, 'skipsDigest'> = {},
+  }: Partial<FileOpening & LogSources> & { readonly digest?: DigestTiming | undefined } = {},
 ): Promise<OpenedFileSource> {
   const opening = {
     ...options,
     signal: options.signal ?? new AbortController().signal,
     unpackingDirectory: options.unpackingDirectory ?? (await temporaryParent()),
   };
-  const common = { id: '', name: path, endpoints: [], readOnly: true };
+  const name = path;
   const openAs = async ({ path, isLog }: FileKind): Promise<OpenedFileSource> => {
     if (isLog) {
       const file = { kind: 'log', path, databases, logs } as const;
       const opened = await openLogFolder(file, opening);
       const close = () => closeFile(opened);
-      return { ...walSource({ ...common, file }, opened.store), close };
+      return { ...walSource(configureFile(name, file), opened.store), close };
     }
-    const opened = await openSnapshotFile(path, opening);
+    const opened = await openSnapshotFile(path, opening, size => digest !== 'never' && size > maxAlwaysChecked);
     const close = () => closeFile(opened);
     try {
-      const isDigestSkipped = skipsDigest && opened.store.fileSize > maxAlwaysChecked && !opened.store.isIncomplete;
-      const corruption = isDigestSkipped ? undefined : await findCorruption(opened.store, opening.signal);
-      const configuration = { ...common, file: { kind: 'snapshot', path } } as const;
-      return { ...snapshotSource(configuration, opened.store, { corruption, isDigestSkipped }), close };
+      const integrity = await checkIntegrity(opened.store, digest, opening.signal);
+      const configuration = configureFile(name, { kind: 'snapshot', path });
+      return { ...snapshotSource(configuration, opened.store, integrity), close };
     } catch (error) {
       await close();
       throw error;
@@ -66,4 +79,37 @@ export async function openFileSource(
     }
     return openAs(other);
   }
+}
+
+/** Returns a file that needs no unpacking, without reading its keys; undefined for any other. */
+export async function describePlainSnapshot(path: string): Promise<SnapshotFile | undefined> {
+  if ((await looksLikeLog(path)) || (await readFormat(path)).format !== 'database') {
+    return undefined;
+  }
+  return { configuration: configureFile(path, { kind: 'snapshot', path }), databasePath: path };
+}
+
+function configureFile(name: string, file: NonNullable<ConnectionConfiguration['file']>): ConnectionConfiguration {
+  return { id: '', name, endpoints: [], readOnly: true, file };
+}
+
+async function checkIntegrity(
+  store: SnapshotStore,
+  timing: DigestTiming,
+  signal: AbortSignal,
+): Promise<SnapshotIntegrity> {
+  if (timing === 'first' || store.fileSize <= maxAlwaysChecked || store.isIncomplete) {
+    return { corruption: await findCorruption(store, signal) };
+  }
+  if (timing === 'never') {
+    return { isDigestSkipped: true };
+  }
+  const integrity: { checked: Promise<void>; corruption?: Corruption | undefined } = {
+    checked: findCorruption(store, signal).then(corruption => {
+      integrity.corruption = corruption;
+    }),
+  };
+  // A run can fail before it waits for the check.
+  integrity.checked.catch(() => undefined);
+  return integrity;
 }

@@ -3,6 +3,7 @@ import { fileVersion, type OpenFile, openRegularFile } from '../base/regularFile
 import { namingPath } from './indexedStore';
 import { databaseSize } from './jobs/digest';
 import { type JobOptions, makeKeyIndex, runJob } from './jobs/runJob';
+import { StartedDigest } from './jobs/startedDigest';
 import { KeyIndex } from './keyIndex/keyIndex';
 import type { KeyIndexData } from './keyIndex/keyIndexData';
 import type { KineOrigin } from './kine/convertKine';
@@ -12,6 +13,12 @@ import { describeFile, readStatus, type SnapshotDescription, type SnapshotStatus
 import { SnapshotStore } from './snapshotStore';
 
 const maxAttempts = 3;
+
+export interface SnapshotOptions extends JobOptions {
+  readonly kine?: KineOrigin | undefined;
+  /** Returns true if `checkDigest` will be called for a file of this size in bytes. That then begins before the keys are read. */
+  readonly startsDigest?: ((fileSize: number) => boolean) | undefined;
+}
 
 /**
  * Opens a snapshot file, or the `db` file of a data directory, and indexes its keys. The intact parts of a corrupted file
@@ -23,15 +30,19 @@ const maxAttempts = 3;
  */
 export async function openSnapshot(
   path: string,
-  { kine, ...options }: JobOptions & { readonly kine?: KineOrigin | undefined } = {},
+  { kine, startsDigest, ...options }: SnapshotOptions = {},
 ): Promise<SnapshotStore> {
   return await namingPath(path, async () => {
     const file = await openForReading(path);
+    let digest: StartedDigest | undefined;
     try {
       const layout = readDatabaseLayout(file.handle.fd, databaseSize(file.size));
+      digest = startsDigest?.(file.size) ? new StartedDigest(file, options.signal) : undefined;
       const { data, recoveredLeaves } = await makeIndex(file, options);
-      return new SnapshotStore(path, file.handle, file.size, layout, new KeyIndex(data), recoveredLeaves, kine);
+      const index = new KeyIndex(data);
+      return new SnapshotStore(path, file.handle, file.size, layout, index, recoveredLeaves, kine, digest);
     } catch (error) {
+      await digest?.stop();
       await file.handle.close();
       throw error;
     }

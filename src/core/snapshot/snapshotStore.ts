@@ -10,6 +10,7 @@ import type { KeySize, ScannedPage } from '../keyspace/keyspaceReader';
 import { IndexedStore, namingPath } from './indexedStore';
 import type { DigestCheck } from './jobs/digest';
 import { type JobOptions, runJob } from './jobs/runJob';
+import type { StartedDigest } from './jobs/startedDigest';
 import type { KeyIndex } from './keyIndex/keyIndex';
 import type { KineOrigin } from './kine/convertKine';
 import type { DamageReport } from './pages/damage';
@@ -41,8 +42,12 @@ export class SnapshotStore extends IndexedStore {
     readonly recoveredLeaves = 0,
     /** Present if the file was made from the SQLite database of kine. It has the keys and their history, and nothing else of the original. */
     readonly kine?: KineOrigin,
+    private readonly startedDigest?: StartedDigest,
   ) {
-    super(path, index, () => file.close());
+    super(path, index, async () => {
+      await startedDigest?.stop();
+      await file.close();
+    });
     this.records = new RecordReader(file, layout.pageSize, index.rows, index.data.inlinePage);
   }
 
@@ -175,7 +180,7 @@ export class SnapshotStore extends IndexedStore {
    */
   async checkDigest(options: JobOptions = {}): Promise<DigestCheck> {
     this.check(options.signal);
-    return await namingPath(this.path, () => runJob('digest', this.jobFile, options));
+    return await namingPath(this.path, () => this.startedDigest?.result ?? runJob('digest', this.jobFile, options));
   }
 
   /**

@@ -5,7 +5,7 @@ import { removeLeftFolders } from '../../core/base/ownNames';
 import type { SnapshotStore } from '../../core/snapshot';
 import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/archive/unpacking';
 import { findStore, parsePart } from '../../core/snapshot/increments/backupParts';
-import { openSnapshot } from '../../core/snapshot/openSnapshot';
+import { openSnapshot, type SnapshotOptions } from '../../core/snapshot/openSnapshot';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { unpackStore } from './openStore';
 import { unpackKine } from './unpackKine';
@@ -25,13 +25,22 @@ const unpackingShare = 0.6;
  * Opens a snapshot file. Unpacks it first if it is compressed, or in an archive.
  * @throws EtcdscopeError the errors of `unpackSnapshot` and `openSnapshot`, with the path that the user knows.
  */
-export async function openSnapshotFile(path: string, opening: FileOpening): Promise<OpenedFile<SnapshotStore>> {
+export async function openSnapshotFile(
+  path: string,
+  opening: FileOpening,
+  startsDigest?: SnapshotOptions['startsDigest'],
+): Promise<OpenedFile<SnapshotStore>> {
   const { signal } = opening;
   let unpacked: UnpackedSnapshot | undefined;
   try {
     unpacked = await unpackDatabase(path, opening);
     const onProgress = stepProgress(opening, l10n.t('Reading keys…'), unpacked ? unpackingShare : 0);
-    const store = await openSnapshot(unpacked?.path ?? path, { signal, onProgress, kine: unpacked?.kine });
+    const store = await openSnapshot(unpacked?.path ?? path, {
+      signal,
+      onProgress,
+      kine: unpacked?.kine,
+      startsDigest,
+    });
     return { store, unpacked };
   } catch (error) {
     await unpacked?.remove();

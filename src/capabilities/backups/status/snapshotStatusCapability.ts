@@ -2,7 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
-import { type StatusSubject, statusReport } from './statusReport';
+import { corruptionSentence } from '../../sourceFacts';
+import { isCutOff, type StatusSubject, statusReport } from './statusReport';
 
 export interface Status {
   readonly subject: StatusSubject;
@@ -20,9 +21,12 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   run: async (
     { configuration: { name, file }, databasePath, isChanged = false, kine },
     _input,
-    { signal, progress },
+    { signal, progress, completeness },
   ) => {
     const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
+    if (isCutOff(description) || description.digest === 'wrong' || description.extraBytes > 0) {
+      completeness?.omit(corruptionSentence());
+    }
     return { subject: { name, path: file?.path ?? databasePath, isChanged, ...(kine && { kine }) }, description };
   },
   report: ({ subject, description }) => statusReport(subject, description),

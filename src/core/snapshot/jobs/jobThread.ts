@@ -1,7 +1,9 @@
 /** A thread that runs jobs sequentially. Its code is a separate file, so that the calling thread does not load the large jobs. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { endThreadSoon } from '../../base/endThread';
 import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../base/errors';
 import type { JobInputs, JobName, JobResults } from './jobs';
 
@@ -14,9 +16,6 @@ export type JobMessage =
   | { readonly kind: 'progress'; readonly share: number }
   | { readonly kind: 'done'; readonly result: unknown }
   | { readonly kind: 'failed'; readonly code: ErrorCode; readonly facts: ErrorFacts; readonly cause?: unknown };
-
-/** Milliseconds. */
-const settleTime = 100;
 
 /**
  * Limits for the thread's heap. The data that grows with a file is in typed arrays, which are not on the heap. Objects on
@@ -95,13 +94,9 @@ export class JobThread {
     });
   }
 
-  /**
-   * Ends a thread that has no more jobs, without keeping the process alive. Node 20.20 can abort the whole process if a thread ends while V8
-   * still optimizes its code in the background, so this leaves time for that.
-   */
+  /** For a thread that has no more jobs. */
   endSoon(): void {
-    this.worker.unref();
-    setTimeout(() => void this.end(), settleTime).unref();
+    endThreadSoon(this.worker);
   }
 
   /** Resolves when the thread no longer reads the file. */

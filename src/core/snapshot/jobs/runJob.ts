@@ -1,6 +1,6 @@
-import { availableParallelism } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
+import { usableProcessors } from '../../base/processors';
 import { follow, sharedPart } from '../keyIndex/joinParts';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import type { JobFile } from '../pages/fileReads';
@@ -59,12 +59,12 @@ export async function runInThread<Name extends JobName>(
 }
 
 /**
- * Builds the key index of a file like {@link runJob}, but with two threads if there are several processors. Each thread
+ * Builds the key index of a file like {@link runJob}, but with two threads if that is faster. Each thread
  * reads one half of the leaves, then sorts one half of the directories.
  * @throws EtcdscopeError any error of the jobs, and `cancelled`.
  */
 export async function makeKeyIndex(file: number, fileSize: number, options: JobOptions): Promise<KeyIndexData> {
-  if (fileSize < worthAThread || availableParallelism() === 1) {
+  if (!isWorthTwoThreads(fileSize)) {
     return await runJob('index', { file, fileSize }, options);
   }
   throwIfAborted(options.signal);
@@ -84,6 +84,12 @@ export async function makeKeyIndex(file: number, fileSize: number, options: JobO
     ]);
     return await one.run('joinedIndex', { parts, shares });
   });
+}
+
+/** V8 optimizes the code of each thread on a further processor. Without one, a second thread saved no time for a file of 600 MiB. */
+function isWorthTwoThreads(fileSize: number): boolean {
+  const processors = usableProcessors();
+  return processors === 2 ? fileSize >= 1024 ** 3 : processors > 2 && fileSize >= worthAThread;
 }
 
 /** Terminates the threads when the work is complete, has failed, or is cancelled. After that, no thread reads the file. */
