@@ -95,6 +95,8 @@ const extension = {
     folderGuard: 'src/folderGuard.ts',
     // The thread that parses long texts. It shares the schema of Kubernetes, which is a fifteenth of the package.
     kubernetesThread: 'src/core/kubernetes/thread/textWorker.ts',
+    // The threads that share the values of a large walk.
+    valuesThread: 'src/core/inspection/threads/valuesWorker.ts',
   },
   format: 'esm',
   splitting: true,

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from './core/base/disposable';
+import { leaveProcessorFree } from './core/base/processors';
 import { setLanguage } from './report/messageText';
 import { register as registerAccess } from './vscode/access/register';
 import { register as registerAgents } from './vscode/agents/register';
@@ -33,6 +34,7 @@ export function activate(context: vscode.ExtensionContext): void {
   if (vscode.l10n.bundle) {
     setLanguage(vscode.env.language, vscode.l10n.bundle);
   }
+  leaveProcessorFree();
   const disposables = new DisposableStore();
   context.subscriptions.push(disposables);
   const own = <T extends Disposable>(item: T): T => disposables.add(item);

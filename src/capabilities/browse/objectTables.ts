@@ -3,7 +3,8 @@
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { nextKey, prefixRange } from '../../core/base/keyValue';
-import { yieldIfDue } from '../../core/base/yieldIfDue';
+import type { ObjectCells } from '../../core/inspection/objectCells';
+import { mapPages } from '../../core/inspection/threads/valueMapper';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
@@ -19,7 +20,7 @@ import { timeOfRevision } from '../history/revisionTimes';
 import { readerAt } from '../keyContent';
 import { currentStore, type Source } from '../source';
 import { type SourceFacts, sourceFacts } from '../sourceFacts';
-import { type ObjectCells, type ObjectRows, openObjectRows } from './objectRows';
+import { type ObjectRows, openObjectRows } from './objectRows';
 
 export interface ObjectRow {
   /** In the notation of `keyText`. */
@@ -53,7 +54,7 @@ export interface TableRequest {
   readonly key?: Uint8Array | undefined;
   /** Default: `narrow`. */
   readonly width?: TableWidth;
-  /** See `RowOptions`. */
+  /** See `CellSettings`. */
   readonly hidesSecrets?: boolean;
   readonly at?: string | undefined;
   /** From `parseLabelSelector`. */
@@ -182,12 +183,10 @@ class TableReading {
   private async readObjects(directory: Uint8Array, objectRows: ObjectRows) {
     const span = requestedSpan(directory, this.request);
     const objects: { readonly key: string; readonly object: ObjectCells }[] = [];
-    const options = { signal: this.context.signal, sharesMemory: true };
-    for await (const { keyValues, revision } of walkSpans(this.reader, [span], options)) {
-      this.revision = revision;
-      await yieldIfDue();
-      for (const stored of keyValues) {
-        const object = await objectRows.summarize(stored);
+    const options = { signal: this.context.signal, sharesMemory: true, freesValues: true, wholePages: true };
+    for await (const { page, keys, results } of mapPages(walkSpans(this.reader, [span], options), objectRows)) {
+      this.revision = page.revision;
+      for (const [index, object] of results.entries()) {
         if (object.health === 'unreadable') {
           this.unreadable++;
         }
@@ -198,7 +197,7 @@ class TableReading {
           this.isPartial = true;
           return objects;
         }
-        objects.push({ key: keyText(stored.key), object });
+        objects.push({ key: keyText(keys[index] as Uint8Array), object });
       }
     }
     return objects;

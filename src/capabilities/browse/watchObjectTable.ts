@@ -5,12 +5,12 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { onAbort } from '../../core/base/onAbort';
 import { endsConnection } from '../../core/etcd/live/followSpans';
 import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/live/liveRows';
+import type { ObjectCells } from '../../core/inspection/objectCells';
 import type { RunContext } from '../capability';
 import { utcTimeText } from '../history/timeSpanTexts';
 import { currentStore, type Source } from '../source';
 import { AlignedLines } from './alignedLines';
 import { freshnessText } from './freshnessText';
-import type { ObjectCells } from './objectRows';
 import {
   type ArrangedColumns,
   arrangeColumns,

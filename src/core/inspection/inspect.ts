@@ -1,8 +1,10 @@
 import { emptyBytes, startsWithBytes } from '../base/bytes';
+import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { isIncompleteAt, type KeyspaceReader, type ScannedPage } from '../keyspace/keyspaceReader';
 import { splitPage, type ValuesPage, type WalkValuesOptions, walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
+import { mapPages, type ValueWork } from './threads/valueMapper';
 
 /** Learns from each key of an inspection. Several collectors share one read. */
 export interface Collector {
@@ -59,26 +61,60 @@ export interface Inspection {
  * @throws EtcdscopeError `cancelled`, `revision.compacted` for a requested revision, and whatever the reader throws.
  */
 export async function inspect(reader: KeyspaceReader, options: InspectOptions): Promise<Inspection> {
-  const { collectors, revision, decrypt, onProgress } = options;
-  let [last, keys, moves, withoutValue] = [revision ?? 0n, 0, 0, 0];
-  const takesAnyOrder = collectors.every(collector => collector.takesAnyOrder);
-  for await (const page of readPages(reader, { ...options, takesAnyOrder, freesValues: true })) {
-    for (const keyValue of page.keyValues) {
-      const { value } = keyValue;
-      const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : value;
-      for (const collector of collectors) {
-        collector.add(keyValue, plaintext);
-      }
+  const { collectors, decrypt } = options;
+  const summarize = withPlaintext(decrypt, (keyValue, plaintext) => {
+    for (const collector of collectors) {
+      collector.add(keyValue, plaintext);
     }
-    [last, keys, moves, withoutValue] = [page.revision, page.walked - page.withoutValue, page.moves, page.withoutValue];
-    onProgress?.({ inspected: page.walked, total: page.total, withoutValue });
+  });
+  const takesAnyOrder = collectors.every(collector => collector.takesAnyOrder);
+  return inspectValues(reader, { summarize, add: () => undefined, takesAnyOrder }, options);
+}
+
+/** Work on single values, which several threads can share, and what adds up its results. */
+interface Question<Result> extends ValueWork<Result>, Pick<Collector, 'takesAnyOrder'> {
+  add(key: Uint8Array, result: Result): void;
+}
+
+/** The pass behind {@link inspect}, with the same errors. */
+export async function inspectValues<Result>(
+  reader: KeyspaceReader,
+  question: Question<Result>,
+  options: ReadOptions,
+): Promise<Inspection> {
+  const { takesAnyOrder = false } = question;
+  const pages = readPages(reader, { ...options, takesAnyOrder, freesValues: true, wholePages: true });
+  let last = { revision: options.revision ?? 0n, walked: 0, moves: 0, withoutValue: 0 };
+  for await (const { page, keys, results } of mapPages(pages, question)) {
+    throwIfAborted(options.signal);
+    for (const [index, key] of keys.entries()) {
+      question.add(key, results[index] as Result);
+    }
+    if (page !== last) {
+      options.onProgress?.({ inspected: page.walked, total: page.total, withoutValue: page.withoutValue });
+    }
+    last = page;
   }
+  const { revision, walked, moves, withoutValue } = last;
   return {
-    revision: last,
-    keys,
+    revision,
+    keys: walked - withoutValue,
     isAtOneRevision: moves === 0,
-    isIncomplete: isIncompleteAt(reader, last),
+    isIncomplete: isIncompleteAt(reader, revision),
     withoutValue,
+  };
+}
+
+/** Returns a function that passes the arguments of {@link Collector.add} to `use`. Only an encrypted value makes it return a promise. */
+export function withPlaintext<Result>(
+  decrypt: ReadOptions['decrypt'],
+  use: (keyValue: KeyValue, plaintext: Uint8Array | undefined) => Result,
+): ValueWork<Result>['summarize'] {
+  return keyValue => {
+    if (!isEncryptedAtRest(keyValue.value)) {
+      return use(keyValue, keyValue.value);
+    }
+    return decrypt ? decrypt(keyValue).then(plaintext => use(keyValue, plaintext)) : use(keyValue, undefined);
   };
 }
 
@@ -91,14 +127,14 @@ export interface ReadPage extends ValuesPage, Pick<InspectionProgress, 'withoutV
  */
 export function readPages(
   reader: KeyspaceReader,
-  options: ReadOptions & Pick<WalkValuesOptions, 'freesValues'> & { readonly takesAnyOrder: boolean },
+  options: ReadOptions & Pick<WalkValuesOptions, 'freesValues' | 'wholePages'> & { readonly takesAnyOrder: boolean },
 ): AsyncIterable<ReadPage> {
-  const { prefixes = [emptyBytes], revision, signal, takesAnyOrder, freesValues = false } = options;
-  return revision === undefined && reader.scan && takesAnyOrder
-    ? scannedPages(reader.scan({ signal }), prefixes)
-    : withValues(
-        walkValues(reader, prefixes, { revision, signal, sharesMemory: true, freesValues, allowsMissingValues: true }),
-      );
+  const { prefixes = [emptyBytes], revision, signal, takesAnyOrder, freesValues = false, wholePages = false } = options;
+  if (revision === undefined && reader.scan && takesAnyOrder) {
+    return scannedPages(reader.scan({ signal }), prefixes, wholePages);
+  }
+  const walk = { revision, signal, sharesMemory: true, freesValues, wholePages, allowsMissingValues: true };
+  return withValues(walkValues(reader, prefixes, walk));
 }
 
 async function* withValues(pages: AsyncIterable<ValuesPage>): AsyncGenerator<ReadPage> {
@@ -114,10 +150,11 @@ async function* withValues(pages: AsyncIterable<ValuesPage>): AsyncGenerator<Rea
 async function* scannedPages(
   scan: AsyncIterable<ScannedPage>,
   prefixes: readonly Uint8Array[],
+  wholePages: boolean,
 ): AsyncGenerator<ReadPage> {
   let walked = 0;
   for await (const { keyValues, revision, total } of scan) {
-    for await (const part of splitPage(keyValues)) {
+    for await (const part of wholePages ? [keyValues] : splitPage(keyValues)) {
       const wanted = part.filter(({ key }) => prefixes.some(prefix => startsWithBytes(key, prefix)));
       walked += wanted.length;
       yield { keyValues: wanted, revision, walked, total, moves: 0, withoutValue: 0 };

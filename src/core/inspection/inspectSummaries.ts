@@ -8,7 +8,9 @@ import type { Summarizer } from '../keyspace/cache/updatePage';
 import { isIncompleteAt, type KeyspaceReader } from '../keyspace/keyspaceReader';
 import { disjointSpans } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
-import { type Collector, type Inspection, inspect, type ReadOptions } from './inspect';
+import { type Collector, type Inspection, inspectValues, type ReadOptions, withPlaintext } from './inspect';
+import { ValueMapper } from './threads/valueMapper';
+import type { TaskOrder } from './threads/valueTask';
 
 /** A {@link Collector} that first summarizes each value, and then adds up the summaries. The summaries of unchanged keys can be cached. */
 export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
@@ -16,6 +18,8 @@ export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
   readonly name: string;
   /** Summarizes a value. The result must depend only on the arguments, which are those of {@link Collector.add}. */
   summarize(keyValue: KeyValue, plaintext: Uint8Array | undefined): Summary;
+  /** Does the same as `summarize` in other threads. See `ValueWork`. */
+  readonly order?: TaskOrder<Summary>;
   /**
    * Adds a summary to the result.
    * @param key Valid only during the call.
@@ -40,12 +44,32 @@ export async function inspectSummaries(
   collector: SummaryCollector,
   { kept, ...options }: SummaryOptions,
 ): Promise<Inspection> {
-  const { prefixes = [emptyBytes], signal, onProgress } = options;
+  const { order, takesAnyOrder } = collector;
+  const { decrypt } = options;
+  const summarize = withPlaintext(decrypt, (keyValue, plaintext) => collector.summarize(keyValue, plaintext));
   if (!kept || options.revision !== undefined) {
-    const add: Collector['add'] = (each, plaintext) => collector.add(each.key, collector.summarize(each, plaintext));
-    return inspect(reader, { ...options, collectors: [{ add, takesAnyOrder: collector.takesAnyOrder }] });
+    const add = (key: Uint8Array, summary: Summary) => collector.add(key, summary);
+    return inspectValues(reader, { summarize, order, add, takesAnyOrder }, options);
   }
-  const summarizer = summarizerOf(collector, options);
+  const mapper = new ValueMapper({ summarize, order });
+  const summarizer: Summarizer = {
+    summarize: keyValues => mapper.map(keyValues),
+    // Summaries of encrypted values are not cached, because the user can add or remove the keys that decrypt them.
+    isCacheable: value => !decrypt || !isEncryptedAtRest(value),
+  };
+  try {
+    return await inspectCached(reader, collector, { ...options, kept, summarizer });
+  } finally {
+    mapper.close();
+  }
+}
+
+async function inspectCached(
+  reader: KeyspaceReader,
+  collector: SummaryCollector,
+  options: ReadOptions & { readonly kept: KeyCache; readonly summarizer: Summarizer },
+): Promise<Inspection> {
+  const { prefixes = [emptyBytes], signal, onProgress, kept, summarizer } = options;
   let added = 0;
   let last = { revision: 0n, walked: 0, moves: 0 };
   for await (const step of readCached(reader, kept.named(collector.name), disjointSpans(prefixes), {
@@ -68,19 +92,5 @@ export async function inspectSummaries(
     isAtOneRevision: moves === 0,
     isIncomplete: isIncompleteAt(reader, revision),
     withoutValue: 0,
-  };
-}
-
-function summarizerOf(collector: SummaryCollector, { decrypt }: ReadOptions): Summarizer {
-  return {
-    summarize: async keyValues => {
-      const summaries: Summary[] = [];
-      for (const each of keyValues) {
-        summaries.push(collector.summarize(each, isEncryptedAtRest(each.value) ? await decrypt?.(each) : each.value));
-      }
-      return summaries;
-    },
-    // Summaries of encrypted values are not cached, because the user can add or remove the keys that decrypt them.
-    isCacheable: value => !decrypt || !isEncryptedAtRest(value),
   };
 }

@@ -23,7 +23,7 @@ export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValu
   readonly keysOnly?: boolean;
   /** Omits all keys with one of these prefixes. */
   readonly except?: readonly Uint8Array[];
-  /** Yields pages as they were read, up to 2 MiB: for callers that send requests for each page, instead of working on its values. */
+  /** Yields pages as they were read, up to 2 MiB: for callers that send requests for each page, or let the event loop run themselves. */
   readonly wholePages?: boolean;
   readonly signal?: AbortSignal;
 }
@@ -44,12 +44,13 @@ export interface ValuesPage {
 const [firstKeysWithoutValues, maxKeysWithoutValues] = [1_000, 5_000];
 const maxRetriesWithoutProgress = 3;
 /**
- * What a caller gets at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that: a page of 2 MiB would
+ * What a caller works on at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that: a page of 2 MiB would
  * block VS Code for many seconds.
  */
+export const maxBytesOfTurn = 16 * 1024;
 const workLimits: BatchLimits<KeyValue> = {
   maxItems: 1000,
-  maxSize: 16 * 1024,
+  maxSize: maxBytesOfTurn,
   sizeOf: ({ key, value }) => key.length + value.length,
 };
 

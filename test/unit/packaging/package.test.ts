@@ -31,6 +31,7 @@ const required = [
   'dist/sample-incident.tar.br',
   'dist/snapshot.js',
   'dist/kubernetesThread.mjs',
+  'dist/valuesThread.mjs',
   'dist/ThirdPartyNotices.txt',
   'proto/auth.proto',
   'proto/kv.proto',

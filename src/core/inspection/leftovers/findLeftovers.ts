@@ -6,10 +6,11 @@ import { isApiNamedIn, unavailableApis } from '../../kubernetes/apiServices';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import type { ReadOptions } from '../inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
+import { orderTask } from '../threads/valueTask';
 import { deletionBlockers } from './deletionBlockers';
 import { LeftoverCollector } from './leftoverCollector';
 import type { Leftover, LeftoverReason, LeftoverReport } from './leftoverReport';
-import { summarizeObject } from './objectFacts';
+import { leftoversTask, summarizeObject } from './objectFacts';
 
 export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
   /** The prefixes of the API servers, without a trailing slash. Defaults to the usual ones. */
@@ -41,7 +42,8 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
       collector.add(key, summary);
     }
   };
-  const all = { name: 'leftovers', takesAnyOrder: true, summarize: summarizeObject, add };
+  const order = orderTask(leftoversTask, undefined);
+  const all = { name: 'leftovers', takesAnyOrder: true, summarize: summarizeObject, order, add };
   const inspection = await inspectSummaries(reader, all, { ...readOptions, decrypt, prefixes });
   const results = await Promise.all(collectors.map(collector => collector.result(time)));
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);

@@ -24,6 +24,7 @@ import { largestField } from '../../kubernetes/largestField';
 import { pathText } from '../../kubernetes/problem';
 import { FieldSelection, selectFields } from '../../kubernetes/protobuf/fieldSelection';
 import { addressesOfService } from '../../kubernetes/serviceAddresses';
+import type { ValueTask } from '../threads/valueTask';
 
 const maxTexts = 10;
 const maxVersions = 100;
@@ -118,6 +119,11 @@ export function summarizeObject(
     text: details ? JSON.stringify(details) : '',
   };
 }
+
+export const leftoversTask: ValueTask<undefined, Summary> = {
+  name: 'leftovers',
+  prepare: () => stored => summarizeObject(stored, stored.value),
+};
 
 function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails | undefined {
   const { ownerReferences, finalizers, deletionTimestamp } = metadata;

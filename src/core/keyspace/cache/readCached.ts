@@ -176,14 +176,7 @@ class RevisionRead {
       draft = { key: rangeEnd, keys: [], keyBytes: 0, valueBytes: 0, isCacheable: true };
       return { page, keys, revision, readAt, unread };
     };
-    const walk = {
-      revision,
-      signal,
-      keysOnly: !summarizer,
-      wholePages: !summarizer,
-      sharesMemory: true,
-      freesValues: true,
-    };
+    const walk = { revision, signal, keysOnly: !summarizer, wholePages: true, sharesMemory: true, freesValues: true };
     for await (const { keyValues, walked, total } of walkSpans(reader, [gap], walk)) {
       const keys = await readCachedKeys(keyValues, summarizer);
       unread = total - walked + keys.length;

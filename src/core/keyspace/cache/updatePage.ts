@@ -4,13 +4,12 @@ import { throwUnless } from '../../base/errors';
 import type { KeyValue } from '../../base/keyValue';
 import { checkOrder, checkSameCount } from '../countedRead';
 import type { KeyspaceReader } from '../keyspaceReader';
-import { splitPage } from '../walkValues';
 import { type CachedKey, CachedPage, type Summary } from './cachedPage';
 import type { DatedPage } from './keyCache';
 
 /** How values become summaries. */
 export interface Summarizer {
-  /** Returns the summaries of a few values, in their order. */
+  /** Returns the summaries of a page, in the order of its values. It must let the event loop run. */
   summarize(keyValues: readonly KeyValue[]): Promise<readonly Summary[]> | readonly Summary[];
   /** Returns false if the same value can have a different summary the next time. Its page is then not cached. */
   isCacheable(value: Uint8Array): boolean;
@@ -49,11 +48,7 @@ export async function updatePage(
   if (changed.length === 0 && count === page.count) {
     return page;
   }
-  const written: CachedKey[] = [];
-  for await (const part of splitPage(changed)) {
-    written.push(...(await readCachedKeys(part, summarizer)));
-  }
-  let keys = merged(page.keys(), written);
+  let keys = merged(page.keys(), await readCachedKeys(changed, summarizer));
   if (keys.length > count) {
     // Some keys were deleted. etcd does not report which, so the page is compared with the existing keys.
     const existing = await read({ ...context, summarizer: undefined }, page, count);

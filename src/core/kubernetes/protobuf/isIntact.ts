@@ -65,10 +65,16 @@ function isMessage(
       }
       tag += (high - 1) << 7;
     }
-    if (isClosed && tag >= rules.length) {
+    const isListed = tag < rules.length;
+    if (!isListed && isClosed) {
       return false;
     }
-    const rule = tag < rules.length ? (rules[tag] as Rule) : ruleOfUnknownField(tag);
+    const rule = isListed ? (rules[tag] as Rule) : ruleOfUnknownField(tag);
+    // Most fields are short strings.
+    if (rule === Rule.Bytes && (bytes[at] as number) < 0x80) {
+      at += 1 + (bytes[at] as number);
+      continue;
+    }
     if (rule === Rule.Number || rule === Rule.Seconds) {
       // Five bytes reach until the year 3058.
       at = endOfVarint(bytes, at, Math.min(end, at + (rule === Rule.Seconds ? 5 : 10)));
@@ -216,11 +222,29 @@ function isQuantity(bytes: Uint8Array, start: number, end: number): boolean {
   if (end - start > maxQuantityBytes) {
     return false;
   }
-  let text = '';
-  for (let at = start; at < end; at++) {
-    text += String.fromCharCode(bytes[at] as number);
+  let at = start;
+  while (at < end && (bytes[at] as number) >= 0x30 /* 0 */ && (bytes[at] as number) <= 0x39 /* 9 */) {
+    at++;
   }
-  return canonicalQuantity(text) !== undefined;
+  if (at > start && isUsualSuffix(bytes, at, end)) {
+    return true;
+  }
+  return canonicalQuantity(latin1FromBytes(bytes.subarray(start, end))) !== undefined;
+}
+
+/** Returns true for none, `m`, `Mi` and `Gi`, which nearly all quantities have. These need no string. */
+function isUsualSuffix(bytes: Uint8Array, start: number, end: number): boolean {
+  const first = bytes[start];
+  switch (end - start) {
+    case 0:
+      return true;
+    case 1:
+      return first === 0x6d;
+    case 2:
+      return (first === 0x4d || first === 0x47) && bytes[start + 1] === 0x69;
+    default:
+      return false;
+  }
 }
 
 /** The fields of a Pod in a CronJob have 13 levels. */

@@ -1,7 +1,7 @@
 /** The two kinds of table: objects with the columns of kubectl, and other keys with their values, leases and locks. */
 
 import * as l10n from '@vscode/l10n';
-import { findAgeTime, type ObjectCells, openObjectRows } from '../../../capabilities/browse';
+import { findAgeTime, openObjectRows } from '../../../capabilities/browse';
 import type { RunContext } from '../../../capabilities/capability';
 import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../capabilities/keys/objectDetails';
 import { currentStore, type Source } from '../../../capabilities/source';
@@ -9,6 +9,7 @@ import { latin1FromBytes } from '../../../core/base/bytes';
 import { type KeyValue, leaseText, prefixRange } from '../../../core/base/keyValue';
 import { visible } from '../../../core/base/visible';
 import type { ValueBudget } from '../../../core/etcd/live/readKeys';
+import type { ObjectCells } from '../../../core/inspection/objectCells';
 import { keyText } from '../../../core/keyspace/keyText';
 import { findLockName } from '../../../core/keyspace/locks';
 import type { Span } from '../../../core/keyspace/partition';

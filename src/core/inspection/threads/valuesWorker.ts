@@ -1,0 +1,19 @@
+/** The entry point of a `ValueThread`. It is bundled to dist/valuesThread.mjs. */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { leftoversTask } from '../leftovers/objectFacts';
+import { cellsTask } from '../objectCells';
+import { type PackedBatch, type ThreadSetup, unpackValues, type ValueTask } from './valueTask';
+
+const tasks: readonly ValueTask<unknown, unknown>[] = [leftoversTask, cellsTask];
+
+const { order, memory }: ThreadSetup = workerData;
+const task = tasks.find(({ name }) => name === order.name);
+if (!task) {
+  throw new Error(`There is no task ${order.name}.`);
+}
+const work = task.prepare(order.settings);
+
+parentPort?.on('message', (batch: PackedBatch) => {
+  parentPort?.postMessage(unpackValues(memory, batch).map(stored => work(stored)));
+});
