@@ -1,6 +1,8 @@
 /** The sentences of What Changed. They distinguish what is recorded from what is inferred. */
+
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../core/base/keyValue';
+import { visible } from '../core/base/visible';
 import type {
   ChangeTimeline,
   PathStep,
@@ -124,7 +126,8 @@ export function actionText({ cause, times = 1, duration }: Described): string {
 }
 
 /** Returns what is or was wrong, such as `Deployment shop/web: 2 Pods not ready (ImagePullBackOff)`. */
-export function objectProblemText({ object, symptom, pods: count, reason, isOver }: TimelineProblem): string {
+export function objectProblemText(problem: TimelineProblem): string {
+  const { object, symptom, pods: count, reason, image, isOver } = problem;
   const pods = count > 0 ? `${numberText(count)} ${kindText('Pod', count)}` : kindText('Pod', 2);
   const texts: Partial<Record<TimelineProblem['symptom'], () => string>> = {
     // Between two crashes, a Pod can be ready.
@@ -142,6 +145,7 @@ export function objectProblemText({ object, symptom, pods: count, reason, isOver
     stalled: () => l10n.t('its rollout does not continue'),
     notEvicted: () => l10n.t('{0} cannot be evicted from a cordoned node', pods),
     warning: () => l10n.t('warnings'),
+    ...(image && { image: () => l10n.t('{pods} cannot pull the image {image}', { pods, image: visible(image) }) }),
     ...(object.kind === 'Node' && { notReady: () => l10n.t('not ready') }),
   };
   const isEvent = symptom === 'preempted' || symptom === 'evicted';

@@ -3,6 +3,8 @@ import { later, prefixRange } from '../base/keyValue';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
 import { maxPastRevisions } from '../keyspace/history/replayLimits';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
+import { clippedTo, readTogether, unitedSpans } from '../keyspace/limitedReader';
+import type { Span } from '../keyspace/partition';
 import { type PastSource, readEvents } from './pastEvents';
 import type { WatchEvent } from './watch/watchUpdate';
 
@@ -12,7 +14,7 @@ const progressStep = 1000n;
 /** Reads the history of a cluster with a watch. If the span is too long, only its end is read. */
 export async function liveWrites(
   source: PastSource,
-  { prefix = emptyBytes, signal, progress, ...asked }: WriteSpan,
+  { prefix = emptyBytes, signal, progress, within, ...asked }: WriteSpan,
   take: (write: Write) => void,
 ): Promise<ReadWrites> {
   const range = prefixRange(prefix);
@@ -38,7 +40,8 @@ export async function liveWrites(
       progress?.(Number(modRevision - since) / Number(until - since));
     }
   };
-  const past = { ...range, startRevision: since + 1n, previous: true };
+  const watched = within && since < until ? await joinSpans(source, clippedTo(within, range), signal) : undefined;
+  const past = { ...range, startRevision: since + 1n, previous: true, within: watched };
   const isConfirmed = since >= until || (await readEvents(source, past, until, takeEvent, signal));
   if (since > readable) {
     return { since, until, gap: 'limit' };
@@ -48,6 +51,32 @@ export async function liveWrites(
     return { since, until, gap: 'compacted' };
   }
   return { since, until, gap: isConfirmed ? undefined : 'unconfirmed' };
+}
+
+/** Each takes a stream, and proxies often permit a hundred. */
+const maxWatchedSpans = 48;
+/** The history of fewer keys is read faster than the end of a further watch is confirmed. */
+const minSkippedKeys = 200;
+
+/** Joins spans across all but the gaps with the most keys. Returns undefined if no gap is worth a watch. */
+async function joinSpans(
+  source: PastSource,
+  spans: readonly Span[],
+  signal: AbortSignal | undefined,
+): Promise<readonly Span[] | undefined> {
+  const gaps = spans.slice(1).map(({ key }, index) => ({ key: (spans[index] as Span).rangeEnd, rangeEnd: key }));
+  const counts = await readTogether(
+    source,
+    gaps.map(gap => ({ ...gap, countOnly: true })),
+    { signal },
+  );
+  const largest = gaps
+    .map((gap, index) => ({ gap, count: counts[index]?.count ?? 0 }))
+    .filter(({ count }) => count >= minSkippedKeys)
+    .sort((a, b) => b.count - a.count)
+    .slice(0, maxWatchedSpans - 1);
+  const skipped = new Set(largest.map(({ gap }) => gap));
+  return skipped.size > 0 ? unitedSpans([...spans, ...gaps.filter(gap => !skipped.has(gap))]) : undefined;
 }
 
 function classifyEvent({ type, createRevision, modRevision }: WatchEvent): Write['action'] {

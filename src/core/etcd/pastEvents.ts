@@ -8,7 +8,7 @@ import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isInRange } from '../keyspace/partition';
 import type { WatchEvent, WatchOptions, WatchUpdate } from './watch/watchUpdate';
 
-export interface PastRange extends KeyRange {
+export interface PastRange extends KeyRange, Pick<WatchOptions, 'within'> {
   readonly startRevision: bigint;
   readonly onlyDeletions?: boolean;
   readonly previous?: boolean;

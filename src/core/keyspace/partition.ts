@@ -3,7 +3,9 @@
  * first key of each. For every count, the server walks its index over the whole range (0.22 µs per key, measured on etcd
  * 3.6), so pieces must not overlap. All functions here are pure: they only calculate ranges.
  */
+
 import { compareBytes, concatBytes, equalBytes } from '../base/bytes';
+import { firstNotBefore } from '../base/collections';
 import { endOfKeyspace, type KeyRange, prefixEnd } from '../base/keyValue';
 import { maxRangesTogether } from './keyspaceReader';
 
@@ -148,4 +150,10 @@ export function sharedPrefixLength({ first, rangeEnd }: Pick<CountedSpan, 'first
     length++;
   }
   return length;
+}
+
+/** @param spans Disjoint, and in key order. */
+export function isInSpans(key: Uint8Array, spans: readonly Span[]): boolean {
+  const span = spans[firstNotBefore(index => !isBelow(key, (spans[index] as Span).rangeEnd), spans.length)];
+  return span !== undefined && compareBytes(span.key, key) <= 0;
 }

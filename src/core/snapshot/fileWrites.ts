@@ -1,6 +1,7 @@
 import { emptyBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
 import { yieldIfDue } from '../base/yieldIfDue';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
+import type { Span } from '../keyspace/partition';
 import type { KeyIndex } from './keyIndex/keyIndex';
 
 interface RowSource {
@@ -28,7 +29,7 @@ const rowsAStep = 128;
 /** Passes the rows of a file to `take`, in the order of their revisions. */
 export async function fileWrites(
   source: RowSource,
-  { prefix = emptyBytes, progress, ...asked }: WriteSpan,
+  { prefix = emptyBytes, progress, within, ...asked }: WriteSpan,
   take: (write: Write) => void,
 ): Promise<ReadWrites> {
   const { index } = source;
@@ -37,6 +38,7 @@ export async function fileWrites(
   const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
   const [from, to] = [index.rowsUpTo(since), index.rowsUpTo(until)];
   const { places, earlier } = linkRows(index);
+  const isNeeded = within && markPlaces(index, within);
   const rows = { ...source, valueOf: keepLastValue(source.valueOf) };
   const kept = new Array<NamedKey | undefined>(keptKeys).fill(undefined);
   for (let row = from; row < to; row++) {
@@ -46,6 +48,9 @@ export async function fileWrites(
       progress?.((row - from) / (to - from));
     }
     const place = places[row] as number;
+    if (isNeeded?.[place] === 0) {
+      continue;
+    }
     // The position is hashed, because positions are often multiples of the same number of rows, and their lower bits would collide.
     const slot = Math.imul(place, 0x9e3779b1) >>> 16;
     let named = kept[slot];
@@ -60,6 +65,15 @@ export async function fileWrites(
   }
   const isCompacted = compactRevision > 1n && (asked.since ?? since) < since;
   return { since, until, gap: isCompacted ? 'compacted' : undefined };
+}
+
+/** Returns 1 for each position in key order that is in one of the spans. */
+function markPlaces(index: KeyIndex, spans: readonly Span[]): Uint8Array {
+  const marks = new Uint8Array(index.keys.count);
+  for (const { key, rangeEnd } of spans) {
+    marks.fill(1, ...index.placesIn(key, rangeEnd));
+  }
+  return marks;
 }
 
 /** Several rules ask for the value of the same write. A write does not keep it, because callers keep thousands of writes. */

@@ -42,6 +42,7 @@ export interface Timeline extends ChangeTimeline, Waiting {
   readonly writer?: string | undefined;
   /** The object that was asked about. */
   readonly focus?: string | undefined;
+  readonly focusKind?: string | undefined;
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
   /** Set if the health check finds a restore that has not raised the revision. */
@@ -88,6 +89,7 @@ export const maxLines = 200;
 /** The maximum number of problems in one line. */
 const maxProblems = 3;
 const maxNamedBudgets = 5;
+const maxNamedNamespaces = 10;
 const maxKeyBytes = 1000;
 
 export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = {}): ReportView<TimelineButton> {
@@ -209,9 +211,36 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
     };
   }
   if (alarming) {
-    return { level: 'warning', sentence: briefText(alarming), detail };
+    return { level: 'warning', sentence: describeAlarmingLine(timeline, alarming), detail };
   }
-  return { level, sentence: worst && !isDrain ? objectProblemText(worst) : sentenceOf(timeline), detail };
+  return { level, sentence: worst && !isDrain ? describeWorstProblem(timeline, worst) : sentenceOf(timeline), detail };
+}
+
+/** The answer about one object begins with that object, here and in {@link describeWorstProblem}. */
+function describeAlarmingLine({ focus }: Timeline, line: TimelineLine): string {
+  const change = briefText(line);
+  if (focus === undefined) {
+    return change;
+  }
+  return line.cause.neededBy
+    ? l10n.t('{focus} depends on something that is gone: {change}', { focus, change })
+    : l10n.t('{focus} can have an outdated status: {change}', { focus, change });
+}
+
+function describeWorstProblem({ focus, focusKind }: Timeline, worst: TimelineProblem): string {
+  const problem = objectProblemText(worst);
+  if (focus === undefined || focus === objectText(worst.object)) {
+    return problem;
+  }
+  if (focusKind === 'Namespace') {
+    return l10n.t('{focus} contains {problem}', { focus, problem });
+  }
+  if (focusKind === 'Node' || focusKind === 'PodDisruptionBudget') {
+    return l10n.t('{focus} affects {problem}', { focus, problem });
+  }
+  return worst.object.kind === 'Service' && focusKind !== 'EndpointSlice'
+    ? l10n.t('{focus} is behind {problem}', { focus, problem })
+    : l10n.t('{focus} belongs to {problem}', { focus, problem });
 }
 
 function rateTimeline({ lines, focus }: Timeline, { isUnhealthy, stopped }: Headline): Exclude<Level, 'good'> {
@@ -305,8 +334,16 @@ function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
 
 /** Returns how much was read, and what is omitted. */
 function extentTexts(timeline: Timeline): readonly string[] {
-  const { omittedLines, focus } = timeline;
+  const { omittedLines, focus, readNamespaces } = timeline;
   return [
+    ...(readNamespaces
+      ? [
+          l10n.t(
+            'Namespaces that were read: {0}. The others were skipped: What Changed reads all.',
+            firstNames(readNamespaces, maxNamedNamespaces, nameText),
+          ),
+        ]
+      : []),
     ...(timeline.omitsEarlierProblem ? [l10n.t('Trouble that began before this span can be missing.')] : []),
     // These numbers are from before the filters.
     ...(focus === undefined && timeline.filters.length === 0

@@ -63,6 +63,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
       ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
       ...timeline,
       focus: objectText({ ...object, kind: kindOfKey(object) }),
+      focusKind: kindOfKey(object),
     };
   },
   report: timelineReport,

@@ -36,9 +36,10 @@ export class Replays {
   watch(options: WatchOptions): Updates {
     const { startRevision } = options;
     const newest = this.store.history.known?.revision ?? 0n;
-    return startRevision === undefined || newest - startRevision < minSplitRevisions
-      ? this.watchWhole(options)
-      : this.replay({ ...options, startRevision });
+    if (startRevision === undefined || (newest - startRevision < minSplitRevisions && !options.within)) {
+      return this.watchWhole(options);
+    }
+    return this.replay({ ...options, startRevision });
   }
 
   dispose(): void {

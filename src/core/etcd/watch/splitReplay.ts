@@ -6,7 +6,7 @@
 
 import { compareBytes } from '../../base/bytes';
 import { throwIfUnexpected } from '../../base/errors';
-import { cutSpan, isInRange, type Span } from '../../keyspace/partition';
+import { cutSpan, isInRange, isInSpans, type Span } from '../../keyspace/partition';
 import type { WatchEvent, WatchOptions, WatchUpdate } from './watchUpdate';
 
 type Watch = (options: WatchOptions) => AsyncIterable<readonly WatchUpdate[]>;
@@ -34,10 +34,12 @@ export async function* splitReplay(
   options: WatchOptions & Span & { readonly startRevision: bigint },
   newest: bigint,
 ): AsyncGenerator<readonly WatchUpdate[], void, undefined> {
-  const { key, rangeEnd, startRevision, previous } = options;
+  const { key, rangeEnd, startRevision, previous, within } = options;
   const recent = { key, rangeEnd, signal: options.signal, startRevision: newest - BigInt(revisionsOfPass) + 1n };
-  const boundaries = chooseBoundaries(await sampleKeys(watch, recent, newest), Number(newest - startRevision));
-  const spans = cutSpan({ key, rangeEnd }, boundaries);
+  const revisions = Number(newest - startRevision);
+  const isShort = within !== undefined && revisions < minSplitRevisions;
+  const boundaries = isShort ? [] : chooseBoundaries(await sampleKeys(watch, recent, newest, within), revisions);
+  const spans = (within ?? [{ key, rangeEnd }]).flatMap(span => cutSpan(span, boundaries));
   if (spans.length === 1) {
     yield* watch(options);
     return;
@@ -104,15 +106,22 @@ interface Sample {
 }
 
 /** Reads the recent revisions. They represent the earlier ones, which cannot be read as cheaply. */
-async function sampleKeys(watch: Watch, recent: WatchOptions, newest: bigint): Promise<Sample> {
+async function sampleKeys(
+  watch: Watch,
+  recent: WatchOptions,
+  newest: bigint,
+  within: readonly Span[] | undefined,
+): Promise<Sample> {
   let bytes = 0;
   const keys = new Map<bigint, Uint8Array>();
   const deadline = performance.now() + maxSamplingMilliseconds;
   try {
     for await (const updates of mergeWatches(watch, [recent], newest)) {
       for (const { modRevision, key, value } of updates.filter(isEvent)) {
-        keys.set(modRevision, key);
-        bytes += value?.length ?? 0;
+        if (!within || isInSpans(key, within)) {
+          keys.set(modRevision, key);
+          bytes += value?.length ?? 0;
+        }
       }
       if (performance.now() > deadline) {
         break;

@@ -1,5 +1,6 @@
 import type { EtcdscopeError } from '../../base/errors';
 import type { CallOptions, KeyRange, KeyValue } from '../../base/keyValue';
+import type { Span } from '../../keyspace/partition';
 
 /** A change to one key. */
 export interface WatchEvent {
@@ -49,6 +50,8 @@ export interface WatchOptions extends KeyRange, CallOptions {
    * speed of a long replay. `recent` omits it for events before the start of a stream if there are many.
    */
   readonly previous?: boolean | 'recent';
+  /** The parts of the range that are needed of its history: disjoint, and in key order. The past events of other keys can be omitted. */
+  readonly within?: readonly Span[] | undefined;
   /** True if the caller stops after the first events, so that a start far in the past is not worth a warning. */
   readonly isBrief?: boolean;
   /** Makes the server divide large responses from the start. That bounds the memory here, and costs time there. */

@@ -6,6 +6,8 @@ import type { FieldChange } from '../../kubernetes/diff';
 export interface TimelineOptions extends WriteSpan {
   /** Returns false for the keys with the prefix that are to be ignored. */
   readonly includes?: (key: Uint8Array) => boolean;
+  /** Set by `whatChanged` itself: the namespaces whose objects are `within` the read. */
+  readonly namespaces?: ReadonlySet<string>;
   /** The maximum number of lines. By default 10, or fewer if the cause is clear. A stopped controller and later values of listed fields are added. */
   readonly limit?: number | undefined;
   /** True if the changes that left no recorded trouble are lines too. */
@@ -16,7 +18,7 @@ export interface TimelineOptions extends WriteSpan {
   readonly resource?: string | undefined;
   /** A part of the name of a field manager or a user. */
   readonly writer?: string | undefined;
-  /** The key of an object. Only its problems are explained, and only changes of what it depends on are listed. */
+  /** The key of an object. Only its problems are explained, and only changes of what it depends on are listed. See `readNamespaces`. */
   readonly focus?: Uint8Array | undefined;
   /**
    * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the span begins an hour
@@ -144,6 +146,8 @@ export interface TimelineProblem {
   /** What Kubernetes has recorded. Credentials in the message are replaced. */
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
+  /** The image that cannot be pulled, in the answer about one object. */
+  readonly image?: string | undefined;
   /** Of a Service that has no endpoint now, as for `kubectl -l`. */
   readonly selector?: string | undefined;
   /** When it began, in milliseconds since 1970. */
@@ -258,6 +262,8 @@ export interface ChangeTimeline extends ReadWrites {
   readonly isDifference: boolean;
   /** Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds since 1970. */
   readonly recordedSince?: number | undefined;
+  /** Set if other namespaces were skipped. The numbers of writes and of affected objects are then only about these. */
+  readonly readNamespaces?: readonly string[];
   /** True if there are Kubernetes objects from before the span whose state was not read. */
   readonly omitsEarlierProblem: boolean;
 }

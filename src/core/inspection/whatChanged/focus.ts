@@ -1,7 +1,7 @@
 /** Finds what belongs to the answer about one object, also if that object shows no problem. */
 
 import { equalBytes } from '../../base/bytes';
-import { fieldAt, type JsonObject, type JsonValue, numberAt, textAt } from '../../kubernetes/json';
+import { fieldAt, type JsonObject, type JsonValue, numberAt, objectsAt, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { allowsNoEviction } from './blockedDrains';
 import { ObjectGraph, type Route } from './causes/objectGraph';
@@ -36,6 +36,19 @@ export async function readFocus(
   };
   const [dependent] = await readDependencies(facts, objects, [{ ...well, symptom: 'warning', messages: [] }]);
   return dependent;
+}
+
+/** A reference has at most 255 characters before its tag and its digest (distribution/reference). */
+const maxImage = 512;
+
+/** Returns the image of the first container of a Pod that waits for it. */
+export function findUnpulledImage(pod: JsonObject | undefined): string | undefined {
+  const statuses = ['initContainerStatuses', 'containerStatuses'].flatMap(list => objectsAt(pod, 'status', list));
+  const waiting = statuses.find(each => /Image|Registry/.test(textAt(each, 'state', 'waiting', 'reason') ?? ''));
+  const containers = ['initContainers', 'containers'].flatMap(list => objectsAt(pod, 'spec', list));
+  // The status can still have the image that ran before.
+  const container = waiting && (containers.find(({ name }) => name === waiting.name) ?? waiting);
+  return textAt(container, 'image')?.slice(0, maxImage);
 }
 
 /** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */

@@ -17,6 +17,7 @@ import { type Change, inOrder, undoes } from './change';
 import type { Role, Symptom } from './changeTimeline';
 import { isAlarming, rateConcerns, rateRisk, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
+import type { FollowedProblem } from './linkedNamespaces';
 import { canPrecede, hasPause, isLongBefore } from './moment';
 import { maxPause, type ObjectProblem, type TimelineFacts } from './timelineFacts';
 
@@ -67,15 +68,14 @@ const maxFailureDelay = 60_000;
 type SharesLine = (first: Change, change: Change) => boolean;
 
 /** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged, if they can share a line. */
-export async function rank(
+export function rank(
   facts: TimelineFacts,
-  problems: readonly Dependent[],
+  { relations: found, problems }: Causes,
   spanStart: number | undefined,
   isWanted: (relation: Relation) => boolean,
   canShareLine: SharesLine,
-): Promise<readonly RankedChange[]> {
+): readonly RankedChange[] {
   const changes = facts.changes.filter(({ isDropped }) => !isDropped);
-  const found = await findRelations(facts, changes, problems);
   const relations = groupBy(found.filter(isWanted), ({ change }) => change);
   const problemsByRoot = groupBy(problems, ({ root }) => root);
   const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
@@ -102,11 +102,16 @@ export async function rank(
   return ordered(changes, { relations, concerns }, each => weighRelation(each, spanStart), isHealthy, canShareLine);
 }
 
-async function findRelations(
-  facts: TimelineFacts,
-  changes: readonly Change[],
-  problems: readonly Dependent[],
-): Promise<readonly Relation[]> {
+/** What the rules have found for some problems. */
+export interface Causes {
+  readonly problems: readonly Dependent[];
+  readonly relations: readonly Relation[];
+  /** Returns some of the problems, and all from which they can follow. */
+  follow(first: readonly Dependent[]): readonly FollowedProblem[];
+}
+
+export async function findCauses(facts: TimelineFacts, problems: readonly Dependent[]): Promise<Causes> {
+  const changes = facts.changes.filter(({ isDropped }) => !isDropped);
   const graph = new ObjectGraph(problems.length > 0 ? facts.listWithEffects() : [], problems);
   const findings = {
     graph,
@@ -126,13 +131,24 @@ async function findRelations(
     await yieldIfDue();
     found.set(problem, findSuspects(leads, problem));
   }
-  return [...preferCommonCauses(found)].flatMap(([problem, suspects]) => {
+  const relations = [...preferCommonCauses(found)].flatMap(([problem, suspects]) => {
     const triggers = [...(byRoot.get(problem.root) ?? []), facts.displaced.get(problem.root) ?? []]
       .flat()
       .filter(({ isDropped }) => !isDropped)
       .sort(inOrder);
     return assignRoles(graph, problem, suspects, triggers);
   });
+  const follow = (first: readonly Dependent[]) => {
+    const followed = new Set(first);
+    // The loop also visits the problems that it adds.
+    for (const problem of followed) {
+      for (const source of leads.get(problem)?.sources ?? []) {
+        followed.add(source.problem);
+      }
+    }
+    return [...followed].map(problem => ({ problem, suspects: found.get(problem) ?? [] }));
+  };
+  return { problems, relations, follow };
 }
 
 /** Returns how far up a role moves a line. It decides nothing about causes: the first suspect of a problem comes before its second. */

@@ -8,7 +8,7 @@ import { groupBy } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
 import { mapAtOnce } from '../../base/limiter';
 import type { Write } from '../../keyspace/history/writeHistory';
-import { walkValues } from '../../keyspace/walkValues';
+import { disjointSpans, walkSpans } from '../../keyspace/walkValues';
 import { type AuditEntry, keyPathOf } from '../../kubernetes/audit/auditLog';
 import { type FieldChange, isCompanion } from '../../kubernetes/diff';
 import { type FieldsEntry, fieldsEntries, timeOf } from '../../kubernetes/diff/writeOrigin';
@@ -70,12 +70,15 @@ export async function addRecorded(
   let floor = 0;
   let hasObjects = false;
   const newest = () => candidates.sort((a, b) => b.time - a.time).slice(0, maxCandidates);
-  const prefixes = registries.map(each => bytesFromText(`${each}/`));
+  const spans = facts.options.within ?? disjointSpans(registries.map(each => bytesFromText(`${each}/`)));
   const reading = { revision: facts.until, allowsMissingValues: true, signal };
-  for await (const { keyValues } of walkValues(facts.source, prefixes, reading)) {
+  for await (const { keyValues } of walkSpans(facts.source, spans, reading)) {
     for (const keyValue of keyValues) {
       const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
       hasObjects ||= place !== undefined;
+      if (facts.isSkippedNamespace(place)) {
+        continue;
+      }
       const time = place && takeState(facts, place, keyValue, { scalings, pending, pods });
       if (place && time !== undefined && keyValue.modRevision <= (since ?? 0n)) {
         floor = Math.max(floor, time);

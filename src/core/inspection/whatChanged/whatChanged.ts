@@ -7,6 +7,7 @@ import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import { mapAtOnce } from '../../base/limiter';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
+import { isInSpans } from '../../keyspace/partition';
 import { type EntriesById, findUser, idOfEntry } from '../../kubernetes/audit/auditLog';
 import { objectAt, textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
@@ -16,13 +17,15 @@ import type { Change } from './change';
 import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelineProblem } from './changeTimeline';
 import { isAlarming, isStoppedController, rateRisk, systemWriter } from './concern';
 import { type Dependent, readDependencies } from './dependencies';
-import { listGoverning, readFocus, readNodes, readServices } from './focus';
+import { findUnpulledImage, listGoverning, readFocus, readNodes, readServices } from './focus';
+import { type FollowedProblem, findLinkedNamespaces } from './linkedNamespaces';
 import { markUsers } from './markUsers';
 import { canPrecede, estimateDelay, isLongBefore } from './moment';
+import { findNamespacedDirectories, spansOfNamespaces } from './namespaceScope';
 import { takeObject } from './objectChanges';
 import { ObjectReader, objectsAtOnce } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
-import { type RankedChange, rank, weighProblem } from './ranking';
+import { findCauses, type RankedChange, rank, weighProblem } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { settle } from './symptoms';
@@ -42,16 +45,69 @@ const maxLines = 10;
  * @throws EtcdscopeError whatever the source and the audit log throw; `cancelled`.
  */
 export async function whatChanged(source: WriteHistory, options: TimelineOptions = {}): Promise<ChangeTimeline> {
-  const { registries = [] } = options;
+  const { focus, registries = [] } = options;
+  const place = focus && placeOf(focus, source.etcdPrefixes);
+  const namespace = place?.what === 'namespace' ? place.name : place?.namespace;
+  // A node or a webhook can affect every namespace.
+  if (place && namespace !== undefined && registries.includes(place.registry) && !options.within) {
+    return explainFromNamespace(source, options, namespace);
+  }
+  return (await explain(source, options)).timeline;
+}
+
+/** How often further namespaces are added, and how many of them are read without the others. */
+const maxWidenings = 2;
+const maxNamespaces = 50;
+
+/** Reads one namespace and `kube-system`. If an edge leads out of them, it reads again with more: all rules see one span, in one order. */
+async function explainFromNamespace(
+  source: WriteHistory,
+  given: TimelineOptions,
+  namespace: string,
+): Promise<ChangeTimeline> {
+  const { registries = [], signal } = given;
+  const found = await mapAtOnce(registries, objectsAtOnce, each => findNamespacedDirectories(source, each, { signal }));
+  const namespaces = new Set([namespace, 'kube-system']);
+  let options = given;
+  for (let widenings = 0; widenings <= maxWidenings && namespaces.size <= maxNamespaces; widenings++) {
+    const within = spansOfNamespaces(registries, found.flat(), [...namespaces]);
+    const { timeline, facts, followed } = await explain(source, { ...options, within, namespaces });
+    options = { ...given, until: timeline.until };
+    const linked = await findLinkedNamespaces(facts, followed);
+    if (linked === 'all') {
+      break;
+    }
+    if (linked.every(name => namespaces.has(name))) {
+      return { ...timeline, readNamespaces: [...namespaces] };
+    }
+    for (const name of linked) {
+      namespaces.add(name);
+    }
+  }
+  return (await explain(source, options)).timeline;
+}
+
+interface Explained {
+  readonly timeline: ChangeTimeline;
+  readonly facts: TimelineFacts;
+  /** The problems that were asked about, and those from which they can follow. */
+  readonly followed: readonly FollowedProblem[];
+}
+
+async function explain(source: WriteHistory, options: TimelineOptions): Promise<Explained> {
+  const { registries = [], within } = options;
   const facts = new TimelineFacts(source, options);
   let writes = 0;
   const read = await source.readWrites(options, write => {
-    if (options.includes?.(write.key) === false) {
+    if (options.includes?.(write.key) === false || (within && !isInSpans(write.key, within))) {
       return;
     }
     writes++;
     facts.clock.sawRevision(write);
     const subject = facts.subjects.get(write.id) ?? newSubject(facts, write);
+    if (write.action === 'created' && facts.isSkippedNamespace(subject.place)) {
+      return;
+    }
     if (subject.take === takeEvent || subject.take === takeInternal || !takeHot(facts, subject, write)) {
       subject.take(facts, subject, write);
     }
@@ -120,7 +176,8 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
   // A node or a ConfigMap can be healthy itself, and have affected others.
   const isShown = ({ problem, role, change: { id } }: Relation) =>
     isWanted(problem) || (!hasProblem && id === focus?.root && role === 'likely');
-  const ranked = await rank(facts, problems, spanStart, isShown, canShareLine);
+  const causes = await findCauses(facts, problems);
+  const ranked = rank(facts, causes, spanStart, isShown, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, hasProblem);
   await markExisting(facts, objects, lines);
@@ -128,14 +185,21 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
     ranked.flatMap(({ relations }) => relations.filter(({ role }) => isCauseRole(role)).map(({ problem }) => problem)),
   );
   const wanted = problems.filter(isWanted).sort((a, b) => weight(b) - weight(a));
-  return {
+  const imageOf = ({ symptom, root, state }: Dependent) => {
+    if (!options.focus || symptom !== 'image') {
+      return undefined;
+    }
+    // The Pods of a workload can have different images.
+    return (root === focus?.root ? findUnpulledImage(focus.state) : undefined) ?? findUnpulledImage(state);
+  };
+  const timeline = {
     ...read,
     ...(objects.compacted > 0n &&
       objects.compacted >= read.since &&
       !facts.isDifference && { gap: 'overtaken' as const }),
     problems: wanted
       .slice(0, maxListed)
-      .map(problem => ({ ...describeProblem(problem), isExplained: explained.has(problem) })),
+      .map(problem => ({ ...describeProblem(problem), image: imageOf(problem), isExplained: explained.has(problem) })),
     omittedProblems:
       Math.max(0, wanted.length - maxListed) + found.slice(maxExplained).filter(isWanted).length + facts.prunedProblems,
     lines,
@@ -148,6 +212,7 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
     recordedSince: lacksHistory ? recordedSince : undefined,
     omitsEarlierProblem: !isSearched && read.since > 1n && facts.clock.first !== undefined,
   };
+  return { timeline, facts, followed: causes.follow(wanted) };
 }
 
 /** Notes whether deleted objects exist again. A restore is in no audit log, and has the old times. */

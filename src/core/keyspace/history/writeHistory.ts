@@ -1,5 +1,6 @@
 import type { CallOptions } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
+import type { Span } from '../partition';
 
 /** A put or a deletion. The values of a file are read only on request, because most writes are classified by their keys alone. */
 export interface Write {
@@ -22,6 +23,8 @@ export interface WriteSpan extends CallOptions {
   /** The last revision. Defaults to the current one. */
   readonly until?: bigint | undefined;
   readonly prefix?: Uint8Array | undefined;
+  /** The keys that are needed: disjoint, and in key order. A source omits the writes of other keys if that saves work. */
+  readonly within?: readonly Span[] | undefined;
   /** Called with the part of the work that is done, from 0 to 1. */
   readonly progress?: ((share: number) => void) | undefined;
 }

@@ -83,7 +83,7 @@ const guardsPeer: Connects = (from, policy, problem) => {
 };
 
 /** Returns true for the parts of a cluster that every connection of a Pod depends on. */
-function runsNetwork({ namespace = '', name }: TimelineObject): boolean {
+export function runsNetwork({ namespace = '', name }: TimelineObject): boolean {
   return /system$|^openshift-|^kube-/.test(namespace) && /dns|kube-proxy|cilium|calico|flannel|ovn|cni/.test(name);
 }
 

@@ -1,0 +1,53 @@
+/** A question about one object skips other namespaces. Its judge is the same question with all of them. */
+
+import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+import { isCauseRole } from '../../../src/core/inspection/whatChanged/causes/assignRoles';
+import type { ChangeTimeline } from '../../../src/core/inspection/whatChanged/changeTimeline';
+import { isStoppedController } from '../../../src/core/inspection/whatChanged/concern';
+import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const folder = join(repositoryRoot, 'test/fixtures/incidents');
+const maxQuestions = 3;
+const registries = ['/registry'];
+const everything = [prefixRange(emptyBytes)];
+
+function conclusionsOf({ problems, lines }: ChangeTimeline) {
+  const causes = lines.filter(({ role, problems: own }) => isCauseRole(role) && own.length > 0 && problems.length > 0);
+  return {
+    problems: problems.map(({ key, symptom, isOver }) => `${keyText(key)} ${symptom} ${isOver}`).sort(),
+    causes: causes.map(({ role, cause }) => `${role} ${keyText(cause.key)} ${cause.action}`),
+    hasStoppedController: lines.some(({ cause }) => isStoppedController(cause)),
+    lacksObject: lines.some(({ cause }) => cause.neededBy),
+  };
+}
+
+describe('a question about one object @slow', function () {
+  this.timeout(120_000);
+
+  for (const name of readdirSync(folder).filter(each => /\.(db|tar)\.gz$/.test(each))) {
+    it(`has the same causes as with all namespaces: ${name}`, async () => {
+      const source = await openFileSource(join(folder, name));
+      try {
+        const { problems } = await whatChanged(source.file, { registries });
+        const keys = new Set(problems.slice(0, maxQuestions).map(({ key }) => keyText(key)));
+        const scoped: Record<string, unknown> = {};
+        const whole: Record<string, unknown> = {};
+        for (const key of keys) {
+          const question = { registries, focus: bytesFromText(key) };
+          scoped[key] = conclusionsOf(await whatChanged(source.file, question));
+          whole[key] = conclusionsOf(await whatChanged(source.file, { ...question, within: everything }));
+        }
+        assert.deepEqual(scoped, whole);
+      } finally {
+        await source.close();
+      }
+    });
+  }
+});
