@@ -8,10 +8,12 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Database } from 'node-sqlite3-wasm';
 import { parse } from 'yaml';
+import { minKeysOfThread } from '../../src/core/inspection/threads/valueMapper';
 import { guardScript } from '../../src/sources/tunnels/helperScripts';
 import { type Environment, ended, plainEnvironment } from '../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../support/etcd/startEtcd';
 import { assertIncludes } from '../support/eventually';
+import { fillLargeCluster } from '../support/largeCluster';
 import { withMcpServer } from '../support/mcpClient';
 import { orSkip } from '../support/reach/debianPrograms';
 import { startKubeApi } from '../support/reach/kubeApi';
@@ -49,6 +51,7 @@ describe('the files of a release', () => {
     etcd = await startEtcd();
     await etcd.etcdctl(['put', '/app/long', 'needle '.repeat(10_000)]);
     await etcd.etcdctl(['snapshot', 'save', join(folder, 'backup.db')]);
+    await fillLargeCluster(etcd.endpoints[0] ?? '', minKeysOfThread, false);
     await execute('chmod', ['-R', 'a+rX', folder]);
     await chmod(join(folder, 'tmp'), 0o1777);
   });
@@ -57,13 +60,14 @@ describe('the files of a release', () => {
     await (folder && rm(folder, { recursive: true, force: true }));
   });
 
-  /** Together, these use both kinds of thread, WebAssembly and `proto/`. */
+  /** Together, these use all kinds of thread, WebAssembly and `proto/`. */
   async function assertWorks(program: Program, name: string): Promise<void> {
     const cluster = `--endpoints=${etcd.endpoints}`;
     for (const [line, expected] of [
       [`health ${cluster}`, /passed/],
       [`access add-user ${name} --certificate-only --yes ${cluster}`, new RegExp(`✓.*${name}`)],
       [`search needle --in values -o name ${cluster}`, /^\/app\/long\n$/],
+      [`leftovers ${cluster}`, /10,000 keys/],
       ['diagnose logs.tgz', /cp-2 was removed from the cluster/],
       [`snapshot rebuild tmp/${name}.db --from member.tgz`, /revision/],
       [`get ns/kube-system --snapshot tmp/${name}.db`, /^kind: Namespace$/m],

@@ -32,7 +32,11 @@ export function childOf(value: JsonValue | undefined, part: string | number): Js
 
 /** Returns the value at a path; undefined if there is none. Like the functions below, it accepts a value of any shape. */
 export function fieldAt(value: JsonValue | undefined, path: FieldPath): JsonValue | undefined {
-  return path.reduce(childOf, value);
+  let found = value;
+  for (const part of path) {
+    found = childOf(found, part);
+  }
+  return found;
 }
 
 /** Returns the object at a path; an empty one if there is none. */

@@ -18,12 +18,12 @@ import { goToDirectory, openViewContainer, treeRow } from '../../e2e/support/tre
 import { openWorkbench } from '../../e2e/support/workbench';
 import { ended } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
+import { fillLargeCluster } from '../../support/largeCluster';
 import { startProduction } from '../../support/production/startProduction';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { seededRandom } from '../../support/seededRandom';
 import { builds, type Figures, median, timed } from '../../support/sideBySide';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { fillLargeCluster } from '../large/largeCluster';
 import { measureNode, measureProgram } from '../large/measureProgram';
 
 const roundTrip = 80;

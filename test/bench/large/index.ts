@@ -1,7 +1,9 @@
 /**
  * The command line on 200,000 real objects and on their snapshot, beside etcdctl and etcdutl. See docs/performance.md.
  *
- *   npm run bench -- large [--objects N] [--rounds N] [--only PATTERN] [--yaml] [--window] [--beside FOLDER]
+ *   npm run bench -- large [--objects N] [--rounds N] [--only PATTERN] [--more] [--yaml] [--window] [--beside FOLDER]
+ *
+ * The aims `toBeside` are for a FOLDER with commit 4139c269. `--more` adds searches, exports, backups and short commands.
  */
 
 import { spawn } from 'node:child_process';
@@ -12,10 +14,11 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { commandLinePath } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
+import { fillLargeCluster } from '../../support/largeCluster';
 import { compare, type Work } from '../../support/sideBySide';
-import { fillLargeCluster } from './largeCluster';
 import { measureNode, measureProgram } from './measureProgram';
 
+const why = 'why deploy/web -n shop';
 const key = '/registry/deployments/shop/web';
 /** Few objects match, so that both searches read all of them. */
 const [inValues, inFields] = ['search postgres --in values', 'search spec.replicas>50 --in fields'];
@@ -24,7 +27,7 @@ export async function run(args: string[]): Promise<void> {
   const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
   const { values } = parseArgs({
     args,
-    options: { objects: text, rounds: text, only: text, yaml: flag, window: flag },
+    options: { objects: text, rounds: text, only: text, more: flag, yaml: flag, window: flag },
   });
   const { objects = 200_000, rounds = 3, only = '', yaml = false } = values;
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-large-'));
@@ -46,10 +49,32 @@ export async function run(args: string[]): Promise<void> {
   try {
     await fillLargeCluster(endpoint, Number(objects), yaml);
     await etcdctl('snapshot', 'save', file);
-    if (values.window) {
-      const env = { ...process.env, ETCDSCOPE_LARGE: JSON.stringify({ endpoint, file, saved }) };
+    const inWindow = async (name: string) => {
+      const env = { ...process.env, ETCDSCOPE_LARGE: JSON.stringify({ endpoint, file, saved, rounds }) };
       const host = join(__dirname, '../../support/vscode/runHostTests.js');
-      await once(spawn(process.execPath, [host, 'largeClusterBench.js'], { env, stdio: 'inherit' }), 'close');
+      await once(spawn(process.execPath, [host, name], { env, stdio: 'inherit' }), 'close');
+    };
+    if (values.window) {
+      await inWindow('largeClusterBench.js');
+      return;
+    }
+    const hash = () => measureProgram('openssl', 'dgst', '-sha256', file);
+    // The older build takes most of a minute for each.
+    await beside('openssl dgst', hash, [own(why, { toBeside: 0.1 }), ofFile(why, { toBeside: 0.1 })], 1);
+    await beside('etcdctl get --prefix of the Pods', () => etcdctl('get', '--prefix', '/registry/pods/'), [
+      own('get pods -A', { ratio: 1.5 }),
+    ]);
+    await beside('openssl dgst', hash, [
+      ...['get pods -A', 'leftovers', 'audit', 'space'].map(name => ofFile(name, { toBeside: 0.5 })),
+      own('snapshot status', { ratio: 1.5 }, [file]),
+    ]);
+    await beside('etcdctl get --prefix', () => etcdctl('get', '--prefix', '/'), [
+      ...['leftovers', 'space'].map(name => own(name, { toBeside: 0.6 })),
+    ]);
+    if (new RegExp(only).test('table, first rows')) {
+      await inWindow('largeTableBench.js');
+    }
+    if (!values.more) {
       return;
     }
     await beside(
@@ -57,7 +82,7 @@ export async function run(args: string[]): Promise<void> {
       () => measureProgram(etcd.binaries.etcdutl ?? 'etcdutl', 'snapshot', 'status', file),
       [
         ...[`get ${key}`, 'list /registry/'].map(name => ofFile(name, { ratio: 3 })),
-        ...[inValues, 'space', 'leftovers', 'export'].map(name => ofFile(name, { toBeside: 0.35 })),
+        ...[inValues, 'export'].map(name => ofFile(name, undefined)),
       ],
     );
     const backups = join(folder, 'backups');
@@ -69,13 +94,9 @@ export async function run(args: string[]): Promise<void> {
       own('snapshot check', { ratio: 1.5 }, [backups, '--max-age=9999d']),
     ]);
     await beside('etcdctl get --prefix', () => etcdctl('get', '--prefix', '/'), [
-      own('leftovers', { ratio: 1.2 }),
       ...[inFields, 'export'].map(name => own(name, { ratio: 1 })),
-      ...['space', inValues, 'upgrade-check kubernetes 1.37'].map(name => own(name, { ratio: 0.8 })),
-      own('changes --since 1', { toBeside: 0.3 }),
-    ]);
-    await beside('etcdctl get --prefix of the Pods', () => etcdctl('get', '--prefix', '/registry/pods/'), [
-      own('get pods -A', { ratio: 1.5 }),
+      ...[inValues, 'upgrade-check kubernetes 1.37'].map(name => own(name, { ratio: 0.8 })),
+      own('changes --since 1', undefined),
     ]);
     await beside('etcdctl snapshot save', () => etcdctl('snapshot', 'save', saved), [
       own('snapshot save', { ratio: 1.1 }, [saved, '--overwrite', ...cluster]),

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { plainEnvironment } from '../../support/commandLine';
-import type { Figures } from '../../support/sideBySide';
+import { type Figures, stopwatch } from '../../support/sideBySide';
 
 /** Also returns the peak memory. */
 export function measureNode(...args: string[]): Promise<Figures> {
@@ -10,7 +10,7 @@ export function measureNode(...args: string[]): Promise<Figures> {
 }
 
 export async function measureProgram(program: string, ...args: string[]): Promise<Figures> {
-  const start = performance.now();
+  const stop = stopwatch();
   const child = spawn(program, args, { env: plainEnvironment(), stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
   const [errors, peaks]: [string[], string[]] = [[], []];
   child.stderr?.on('data', part => errors.push(part));
@@ -20,8 +20,5 @@ export async function measureProgram(program: string, ...args: string[]): Promis
   if (code !== 0 && (code !== 1 || program !== process.execPath || errors.join('').includes(process.version))) {
     throw new Error(`${args.join(' ')} ended with ${code}: ${errors.join('')}`);
   }
-  return {
-    milliseconds: performance.now() - start,
-    megabytes: Math.max(...peaks.join('').split('\n').map(Number)) / 1024,
-  };
+  return { ...stop(), megabytes: Math.max(...peaks.join('').split('\n').map(Number)) / 1024 };
 }

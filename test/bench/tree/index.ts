@@ -14,10 +14,10 @@ import { expandRow, goToDirectory, openViewContainer, treeRow } from '../../e2e/
 import { openWorkbench } from '../../e2e/support/workbench';
 import { keepWriting } from '../../support/etcd/keepWriting';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
+import { fillLargeCluster } from '../../support/largeCluster';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { builds } from '../../support/sideBySide';
 import { startTcpProxy } from '../../support/tcpProxy';
-import { fillLargeCluster } from '../large/largeCluster';
 
 const print = (figures: object) => console.log(JSON.stringify({ bench: 'tree', ...figures }));
 

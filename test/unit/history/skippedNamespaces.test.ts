@@ -11,6 +11,7 @@ import { isStoppedController } from '../../../src/core/inspection/whatChanged/co
 import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { openFileSource } from '../../../src/sources/openFileSource';
+import { runCommandLine } from '../../support/commandLine';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 const folder = join(repositoryRoot, 'test/fixtures/incidents');
@@ -27,6 +28,26 @@ function conclusionsOf({ problems, lines }: ChangeTimeline) {
     lacksObject: lines.some(({ cause }) => cause.neededBy),
   };
 }
+
+describe('the headline about one object', function () {
+  this.timeout(60_000);
+  const recording = ['--wal', join(folder, 'bad-rollout.tar.gz')];
+
+  it('begins with that object, names the image that cannot be pulled, and says what was skipped', async () => {
+    const { stdout: table } = await runCommandLine(['get', 'pods', '-n', 'shop', ...recording]);
+    const [, pod] = /^(\S+) .*(ImagePull|ErrImage)/m.exec(table) ?? assert.fail(table);
+    for (const [name, subject] of [
+      ['deploy/web', 'Deployment shop/web'],
+      [`pod/${pod}`, `Pod shop/${pod} belongs to Deployment shop/web`],
+      ['ns/shop', 'Namespace shop contains Deployment shop/web'],
+    ] as const) {
+      const { code, stdout } = await runCommandLine(['why', name, '-n', 'shop', ...recording]);
+      assert.equal(code, 1);
+      assert.match(stdout, new RegExp(`^. ${subject}: \\d Pods? cannot pull the image \\S+:\\S+ `, 'm'));
+      assert.match(stdout, /Namespaces that were read: shop, kube-system\./);
+    }
+  });
+});
 
 describe('a question about one object @slow', function () {
   this.timeout(120_000);

@@ -98,7 +98,7 @@ export function summarizeObject(
   }
   const part = decode(plaintext, usedFields, 'everything');
   const moreFields = plaintext.length >= nearRequestLimit ? FieldSelection.all : fieldsByKind.get(part.kind);
-  const decoded = moreFields && part.envelope && !part.problem ? decode(plaintext, moreFields) : part;
+  const decoded = moreFields && part.envelope ? decode(plaintext, moreFields, 'everything') : part;
   const found = childOf(decoded.object, 'metadata');
   const metadata = isJsonObject(found) ? found : undefined;
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;

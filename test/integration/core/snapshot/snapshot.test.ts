@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
+import { useProcessors } from '../../../../src/core/base/processors';
 import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
 import { describeSnapshot, openSnapshot, type SnapshotStore, snapshotStatus } from '../../../../src/core/snapshot';
@@ -258,7 +259,11 @@ describe('snapshot files of a real etcd @oldEtcd', function () {
     }
     const path = await saved();
     const shares: number[] = [];
-    const store = await openSnapshot(path, { onProgress: share => shares.push(share) });
+    // With fewer processors, a file of this size gets only one thread.
+    useProcessors(3);
+    const store = await openSnapshot(path, { onProgress: share => shares.push(share) }).finally(() =>
+      useProcessors(undefined),
+    );
     assert.ok(store.fileSize > 8 * 1024 * 1024);
     await assertSame(store, live, store.compactRevision);
     await store.close();

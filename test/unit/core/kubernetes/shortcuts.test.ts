@@ -9,17 +9,45 @@ import { corruptedAt } from '../../../../src/core/kubernetes/corruption';
 import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
 import { decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { writeOrigin } from '../../../../src/core/kubernetes/diff/writeOrigin';
+import { isJsonObject, type JsonValue } from '../../../../src/core/kubernetes/json';
 import { parseJson } from '../../../../src/core/kubernetes/parseJson';
 import { maxNesting } from '../../../../src/core/kubernetes/problem';
 import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
-import { FieldSelection } from '../../../../src/core/kubernetes/protobuf/fieldSelection';
+import { FieldSelection, skippedField } from '../../../../src/core/kubernetes/protobuf/fieldSelection';
+import { describeRegistryKey } from '../../../../src/core/kubernetes/registryPath';
+import { findKind, type MessageType } from '../../../../src/core/kubernetes/schema/schema';
 import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
 import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
 import { wholeObject } from '../../../../src/core/kubernetes/secrets/shownValue';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../../src/core/kubernetes/tables/builtInTables';
 import { storedKeys } from '../../../support/kubernetesA';
 import { seededRandom } from '../../../support/seededRandom';
 
 const mutations = Number(process.env.ETCDSCOPE_MUTATIONS ?? 3000);
+
+/** Returns a value that fails if it is asked for a field that the narrowed type skips. */
+function refusingSkipped(
+  value: JsonValue | undefined,
+  type: MessageType | undefined,
+  narrowed: MessageType | undefined,
+): JsonValue | undefined {
+  if (Array.isArray(value)) {
+    return value.map(each => refusingSkipped(each, type, narrowed) ?? null);
+  }
+  if (!isJsonObject(value) || !type || !narrowed || type === narrowed) {
+    return value;
+  }
+  const read = (name: string | symbol) => {
+    const number = type.fields.findIndex(field => field?.name === name);
+    assert.notEqual(narrowed.fields[number], skippedField, `${type.name}.${String(name)}`);
+    return refusingSkipped(value[String(name)], type.fields[number]?.message, narrowed.fields[number]?.message);
+  };
+  return new Proxy(value, {
+    get: (_, name) => read(name),
+    getOwnPropertyDescriptor: (_, name) =>
+      read(name) === undefined ? undefined : Reflect.getOwnPropertyDescriptor(value, name),
+  });
+}
 
 describe('reading less of a value', function () {
   this.timeout(20 * mutations);
@@ -54,6 +82,35 @@ describe('reading less of a value', function () {
       const keyValue = { key: emptyBytes, value, lease: 0n, version: 1n, modRevision: 1n, createRevision: 1n };
       assert.deepEqual(decodePartly(value, FieldSelection.none, 'everything').problem, whole(value).problem);
       assert.deepEqual(summarizeObject(keyValue, value), summarizeObject(keyValue, value, whole));
+    }
+  });
+
+  it('makes the same rows of tables', () => {
+    const layoutsByKind = new Map(
+      storedKeys().flatMap(({ key, value }) => {
+        const described = describeRegistryKey(key, undefined);
+        const layouts = described && findBuiltInTable(described);
+        return layouts ? [[whole(value).kind, [layouts.narrow, layouts.wide]] as const] : [];
+      }),
+    );
+    for (const value of values()) {
+      const { kind, object, problem } = whole(value);
+      for (const layout of object && !problem ? (layoutsByKind.get(kind) ?? []) : []) {
+        const part = decodeForTable(layout.fields, value).object ?? null;
+        assert.deepEqual(summarizeRow(layout, part), summarizeRow(layout, object ?? null));
+      }
+    }
+  });
+
+  it('selects every field that a table reads, also those that no recorded object has', () => {
+    for (const { key, value } of storedKeys()) {
+      const described = describeRegistryKey(key, undefined);
+      const { apiVersion = '', kind = '', object } = whole(value);
+      const type = findKind(apiVersion, kind);
+      const layouts = type && described && findBuiltInTable(described);
+      for (const layout of layouts ? [layouts.narrow, layouts.wide] : []) {
+        summarizeRow(layout, refusingSkipped(object, type, type && layout.fields.narrow(type)) ?? null);
+      }
     }
   });
 

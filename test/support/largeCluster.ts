@@ -1,12 +1,12 @@
 /** Makes a large cluster from kubernetes-a, by copying its namespaces under other names of the same length. */
 
 import { createHash } from 'node:crypto';
-import { bytesFromText, latin1FromBytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { hasEnvelope } from '../../../src/core/kubernetes/protobuf/envelope';
-import { renderYaml } from '../../../src/core/kubernetes/render/renderValue';
-import { type StoredKey, storedKeys } from '../../support/kubernetesA';
+import { bytesFromText, latin1FromBytes } from '../../src/core/base/bytes';
+import { openEtcd } from '../../src/core/etcd/openEtcd';
+import { decodeValue } from '../../src/core/kubernetes/decodeValue';
+import { hasEnvelope } from '../../src/core/kubernetes/protobuf/envelope';
+import { renderYaml } from '../../src/core/kubernetes/render/renderValue';
+import { type StoredKey, storedKeys } from './kubernetesA';
 
 const namespaces = ['observability', 'payments', 'shop', 'tenant-a'];
 /** Real clusters have more Pods for each workload. With these, an object has about 2.6 kB. */

@@ -1,0 +1,155 @@
+/** Threads, skipped namespaces and a digest beside the work change no answer. Each is compared with the plain way. */
+
+import assert from 'node:assert/strict';
+import { copyFile, mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
+import { whyCapability } from '../../../src/capabilities/history/whatChanged/whyCapability';
+import { snapshotSource } from '../../../src/capabilities/source';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { useProcessors } from '../../../src/core/base/processors';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { hasReliableProgress } from '../../../src/core/etcd/watch/watchStream';
+import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
+import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
+import { KeyCache } from '../../../src/core/keyspace/cache/keyCache';
+import { openSnapshot, type SnapshotStore } from '../../../src/core/snapshot';
+import { type DigestTiming, openFileSource } from '../../../src/sources/openFileSource';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { storedKeys } from '../../support/kubernetesA';
+import { fillLargeCluster } from '../../support/largeCluster';
+import { runToAnswer } from '../../support/runInTest';
+import { sourceOver } from '../../support/sources';
+
+/** These have 12,000 Pods. */
+const objects = 40_000;
+const web = '/registry/deployments/shop/web';
+
+/** Returns the result of some work, and how many threads it has started. */
+async function withProcessors<T>(count: number, work: () => Promise<T>) {
+  let threads = 0;
+  const countThread = () => threads++;
+  process.on('worker', countThread);
+  useProcessors(count);
+  try {
+    return { result: await work(), threads };
+  } finally {
+    useProcessors(undefined);
+    process.off('worker', countThread);
+  }
+}
+
+describe('a large cluster @slow', function () {
+  this.timeout(300_000);
+  let etcd: RunningEtcd;
+  let live: EtcdStore;
+  let file: SnapshotStore;
+  let folder: string;
+
+  before(async () => {
+    etcd = await startEtcd({ quota: 2e9 });
+    await fillLargeCluster(etcd.endpoints[0] ?? '', objects, true);
+    live = await openEtcd({ endpoints: etcd.endpoints });
+    const pod = storedKeys().find(({ key }) => Buffer.from(key).includes('/pods/')) ?? assert.fail();
+    const unusual = {
+      cut: pod.value.subarray(0, 900),
+      empty: new Uint8Array(),
+      encrypted: bytesFromText(`k8s:enc:aescbc:v1:key1:${'\u0001'.repeat(64)}`),
+      large: bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: {}, x: 'x'.repeat(300_000) })),
+    };
+    // The first values of a walk always go to a thread.
+    for (const namespace of ['a', 'payme001', 'z']) {
+      for (const [name, value] of Object.entries(unusual)) {
+        await live.put(bytesFromText(`/registry/pods/${namespace}/${name}`), value);
+      }
+    }
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
+    await etcd.etcdctl(['snapshot', 'save', join(folder, 'large.db')]);
+    file = (await withProcessors(4, () => openSnapshot(join(folder, 'large.db')))).result;
+  });
+
+  after(async () => {
+    live?.close();
+    await file?.close();
+    await etcd?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  const readPods = (store: EtcdStore | SnapshotStore, directory: string) =>
+    readObjectTables(
+      sourceOver(store),
+      { directories: [bytesFromText(directory)], width: 'wide', at: String(file.revision) },
+      {},
+    );
+
+  const works: Readonly<Record<string, () => Promise<unknown>>> = {
+    'leftovers of the cluster': () => findLeftovers(live),
+    'leftovers of the cluster, with a cache': () => findLeftovers(live, { kept: new KeyCache() }),
+    'leftovers of the file': () => findLeftovers(file),
+    'Pods of the cluster': () => readPods(live, '/registry/pods/'),
+    'Pods of the file': () => readPods(file, '/registry/pods/'),
+  };
+
+  for (const [name, work] of Object.entries(works)) {
+    it(`has the same answer with one thread and with several: ${name}`, async () => {
+      const one = await withProcessors(1, work);
+      const several = await withProcessors(64, work);
+      assert.equal(one.threads, 0);
+      assert.ok(several.threads >= 1 && several.threads <= 3, `${several.threads} threads`);
+      assert.deepEqual(several.result, one.result);
+    });
+  }
+
+  it('starts no thread for one namespace', async () => {
+    assert.equal((await withProcessors(64, () => readPods(live, '/registry/pods/shop/'))).threads, 0);
+  });
+
+  it('sends only a part of its history for a question about one object, which has the answer of its file', async () => {
+    let received = 0;
+    const counting: EtcdStore = Object.create(live);
+    counting.readWrites = (span, take) =>
+      live.readWrites(span, write => {
+        received++;
+        take(write);
+      });
+    const question = { focus: bytesFromText(web), registries: ['/registry'] };
+    const { lines, problems, readNamespaces } = await whatChanged(counting, question);
+    const ofFile = await whatChanged(file, question);
+    const keysOf = (all: typeof lines) => all.map(({ cause }) => [Buffer.from(cause.key).toString(), cause.action]);
+    assert.deepEqual([keysOf(lines), problems.length], [keysOf(ofFile.lines), ofFile.problems.length]);
+    assert.deepEqual(readNamespaces, ['shop', 'kube-system']);
+    // Before 3.4.31 and 3.5.13, a member cannot confirm the end of a watch without events.
+    if (hasReliableProgress(etcd.binaries.version)) {
+      assert.ok(received < objects / 5, `${received} writes`);
+    }
+  });
+
+  it('reports a wrong digest in the same way if it is checked beside the work', async () => {
+    const path = join(folder, 'changed.db');
+    await copyFile(file.path, path);
+    const handle = await open(path, 'r+');
+    await handle.write(new Uint8Array(4), 0, 4, file.fileSize - 4).finally(() => handle.close());
+    const ask = async (digest: DigestTiming) => {
+      const source = await openFileSource(path, { digest });
+      const answer = await runToAnswer(whyCapability, source, { key: web }).finally(() => source.close());
+      return { gaps: answer.gaps, source: answer.result.source };
+    };
+    const first = await ask('first');
+    assert.equal(first.source.gap, 'file');
+    assert.deepEqual(await ask('beside'), first);
+
+    // Here, the check certainly ends after the run.
+    const integrity: { corruption?: 'wrongDigest' } = {};
+    const late: typeof whyCapability = {
+      ...whyCapability,
+      run: async (...args) => {
+        const result = await whyCapability.run(...args);
+        integrity.corruption = 'wrongDigest';
+        return result;
+      },
+    };
+    const source = snapshotSource(sourceOver(file).configuration, file, integrity);
+    assert.equal((await runToAnswer(late, source, { key: web })).result.source.gap, 'file');
+  });
+});
