@@ -59,8 +59,7 @@ export async function run(args: string[]): Promise<void> {
       return;
     }
     const hash = () => measureProgram('openssl', 'dgst', '-sha256', file);
-    // The older build takes most of a minute for each.
-    await beside('openssl dgst', hash, [own(why, { toBeside: 0.1 }), ofFile(why, { toBeside: 0.1 })], 1);
+    await beside('openssl dgst', hash, [own(why, { toBeside: 0.1 }), ofFile(why, { toBeside: 0.1 })]);
     await beside('etcdctl get --prefix of the Pods', () => etcdctl('get', '--prefix', '/registry/pods/'), [
       own('get pods -A', { ratio: 1.5 }),
     ]);
