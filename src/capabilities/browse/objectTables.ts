@@ -2,6 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../../core/base/collections';
 import { nextKey, prefixRange } from '../../core/base/keyValue';
 import type { ObjectCells } from '../../core/inspection/objectCells';
 import { mapPages } from '../../core/inspection/threads/valueMapper';
@@ -127,9 +128,7 @@ export interface ArrangedColumns {
   formatCells(object: ObjectCells, now: number): readonly string[];
 }
 
-/** @param objects Decide whether there is a column for the namespace. */
-export function arrangeColumns({ columns, hidesName }: ObjectRows, objects: readonly ObjectCells[]): ArrangedColumns {
-  const hasNamespaces = objects.some(({ namespace }) => namespace !== '');
+export function arrangeColumns({ columns, hidesName }: ObjectRows, hasNamespaces: boolean): ArrangedColumns {
   const arrange = (namespace: string, name: string, others: readonly string[]) => [
     ...(hasNamespaces ? [namespace] : []),
     ...(hidesName ? [] : [name]),
@@ -156,6 +155,20 @@ export async function findAgeTime(
   return span?.from ?? (path === undefined ? undefined : (await stat(path).catch(() => undefined))?.mtimeMs);
 }
 
+const maxSharedTexts = 10_000;
+
+/** Most cells repeat a few texts. A copy for each row would be half of the memory of a large table. */
+class SharedTexts {
+  private readonly known = new Map<string, string>();
+
+  share(text: string): string {
+    if (this.known.size >= maxSharedTexts) {
+      this.known.clear();
+    }
+    return getOrCreate(this.known, text, () => text);
+  }
+}
+
 class TableReading {
   revision: bigint | undefined;
   isPartial = false;
@@ -173,16 +186,29 @@ class TableReading {
 
   async readTable(directory: Uint8Array): Promise<ObjectTable> {
     const objectRows = await openRequestedRows(this.reader, directory, this.request, this.context);
-    const found = await this.readObjects(directory, objectRows);
-    const objects = found.map(({ object }) => object);
-    const { head, formatCells } = arrangeColumns(objectRows, objects);
-    const rows = found.map(({ key, object }) => ({ key, cells: formatCells(object, this.now), health: object.health }));
-    return { directory, resource: objectRows.resource, head, rows };
+    const { formatCells } = arrangeColumns(objectRows, true);
+    const texts = new SharedTexts();
+    const rows: ObjectRow[] = [];
+    let hasNamespaces = false;
+    await this.readObjects(directory, objectRows, (key, object) => {
+      hasNamespaces ||= object.namespace !== '';
+      const cells = formatCells(object, this.now).map(cell => (cell === object.name ? cell : texts.share(cell)));
+      rows.push({ key: keyText(key), cells, health: object.health });
+    });
+    return {
+      directory,
+      resource: objectRows.resource,
+      head: arrangeColumns(objectRows, hasNamespaces).head,
+      rows: hasNamespaces ? rows : rows.map(row => ({ ...row, cells: row.cells.slice(1) })),
+    };
   }
 
-  private async readObjects(directory: Uint8Array, objectRows: ObjectRows) {
+  private async readObjects(
+    directory: Uint8Array,
+    objectRows: ObjectRows,
+    take: (key: Uint8Array, object: ObjectCells) => void,
+  ): Promise<void> {
     const span = requestedSpan(directory, this.request);
-    const objects: { readonly key: string; readonly object: ObjectCells }[] = [];
     const options = { signal: this.context.signal, sharesMemory: true, freesValues: true, wholePages: true };
     for await (const { page, keys, results } of mapPages(walkSpans(this.reader, [span], options), objectRows)) {
       this.revision = page.revision;
@@ -195,11 +221,10 @@ class TableReading {
         }
         if (this.rowsLeft-- <= 0) {
           this.isPartial = true;
-          return objects;
+          return;
         }
-        objects.push({ key: keyText(keys[index] as Uint8Array), object });
+        take(keys[index] as Uint8Array, object);
       }
     }
-    return objects;
   }
 }

@@ -73,7 +73,10 @@ export async function* watchObjectTable(
     }
     if (objects.length > 0) {
       const isFirst = columns === undefined;
-      columns ??= arrangeColumns(objectRows, objects);
+      columns ??= arrangeColumns(
+        objectRows,
+        objects.some(({ namespace }) => namespace !== ''),
+      );
       const { head, formatCells } = columns;
       const now = Date.now();
       const rows = objects.map(object => formatCells(object, now));
