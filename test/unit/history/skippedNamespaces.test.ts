@@ -8,6 +8,7 @@ import { prefixRange } from '../../../src/core/base/keyValue';
 import { isCauseRole } from '../../../src/core/inspection/whatChanged/causes/assignRoles';
 import type { ChangeTimeline } from '../../../src/core/inspection/whatChanged/changeTimeline';
 import { isStoppedController } from '../../../src/core/inspection/whatChanged/concern';
+import { findUnpulledImage } from '../../../src/core/inspection/whatChanged/focus';
 import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { openFileSource } from '../../../src/sources/openFileSource';
@@ -15,12 +16,12 @@ import { runCommandLine } from '../../support/commandLine';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 const folder = join(repositoryRoot, 'test/fixtures/incidents');
-const maxQuestions = 3;
+const maxQuestions = 2;
 const registries = ['/registry'];
 const everything = [prefixRange(emptyBytes)];
 
 function conclusionsOf({ problems, lines }: ChangeTimeline) {
-  const causes = lines.filter(({ role, problems: own }) => isCauseRole(role) && own.length > 0 && problems.length > 0);
+  const causes = lines.filter(({ role }) => isCauseRole(role));
   return {
     problems: problems.map(({ key, symptom, isOver }) => `${keyText(key)} ${symptom} ${isOver}`).sort(),
     causes: causes.map(({ role, cause }) => `${role} ${keyText(cause.key)} ${cause.action}`),
@@ -47,6 +48,24 @@ describe('the headline about one object', function () {
       assert.match(stdout, /Namespaces that were read: shop, kube-system\./);
     }
   });
+
+  it('says that a Pod is ready if others of its workload are not', async () => {
+    const { stdout: table } = await runCommandLine(['get', 'pods', '-n', 'shop', ...recording]);
+    const [, pod] = /^(web-\S+) +1\/1 +Running/m.exec(table) ?? assert.fail(table);
+    const { stdout } = await runCommandLine(['why', `pod/${pod}`, '-n', 'shop', ...recording]);
+    assert.match(stdout, new RegExp(`Pod shop/${pod} is ready now, but belongs to Deployment shop/web`));
+  });
+
+  it('has no password that is in the name of an image', () => {
+    const digest = `sha256:${'ab'.repeat(32)}`;
+    const shown = (image: string) =>
+      findUnpulledImage({
+        status: { containerStatuses: [{ image, state: { waiting: { reason: 'InvalidImageName' } } }] },
+      });
+    assert.equal(shown(`example.com/web:1@${digest}`), `example.com/web:1@${digest}`);
+    assert.equal(shown(`https://bob:a/b@c@example.com/web@${digest}`), `…@example.com/web@${digest}`);
+    assert.equal(shown('bob:secret@example.com'), '…@example.com');
+  });
 });
 
 describe('a question about one object @slow', function () {
@@ -56,8 +75,11 @@ describe('a question about one object @slow', function () {
     it(`has the same causes as with all namespaces: ${name}`, async () => {
       const source = await openFileSource(join(folder, name));
       try {
-        const { problems } = await whatChanged(source.file, { registries });
-        const keys = new Set(problems.slice(0, maxQuestions).map(({ key }) => keyText(key)));
+        const { problems, lines } = await whatChanged(source.file, { registries });
+        // The object of a cause is often healthy itself.
+        const causes = lines.filter(({ role, cause }) => role === 'likely' && cause.action !== 'deleted');
+        const asked = [...problems.slice(0, maxQuestions), ...causes.slice(0, 1).map(({ cause }) => cause)];
+        const keys = new Set(asked.map(({ key }) => keyText(key)));
         const scoped: Record<string, unknown> = {};
         const whole: Record<string, unknown> = {};
         for (const key of keys) {

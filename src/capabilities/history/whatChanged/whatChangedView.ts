@@ -43,6 +43,8 @@ export interface Timeline extends ChangeTimeline, Waiting {
   /** The object that was asked about. */
   readonly focus?: string | undefined;
   readonly focusKind?: string | undefined;
+  /** True for a Pod that is ready. */
+  readonly isFocusReady?: true | undefined;
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
   /** Set if the health check finds a restore that has not raised the revision. */
@@ -228,10 +230,13 @@ function describeAlarmingLine({ focus }: Timeline, line: TimelineLine): string {
     : l10n.t('{focus} can have an outdated status: {change}', { focus, change });
 }
 
-function describeWorstProblem({ focus, focusKind }: Timeline, worst: TimelineProblem): string {
+function describeWorstProblem({ focus, focusKind, isFocusReady }: Timeline, worst: TimelineProblem): string {
   const problem = objectProblemText(worst);
   if (focus === undefined || focus === objectText(worst.object)) {
     return problem;
+  }
+  if (isFocusReady && worst.object.kind !== 'Service') {
+    return l10n.t('{focus} is ready now, but belongs to {problem}', { focus, problem });
   }
   if (focusKind === 'Namespace') {
     return l10n.t('{focus} contains {problem}', { focus, problem });
@@ -335,16 +340,9 @@ function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
 
 /** Returns how much was read, and what is omitted. */
 function extentTexts(timeline: Timeline): readonly string[] {
-  const { omittedLines, focus, readNamespaces } = timeline;
+  const { omittedLines, focus } = timeline;
   return [
-    ...(readNamespaces
-      ? [
-          l10n.t(
-            'Namespaces that were read: {0}. The others were skipped: What Changed reads all.',
-            firstNames(readNamespaces, maxNamedNamespaces, nameText),
-          ),
-        ]
-      : []),
+    ...describeReadNamespaces(timeline),
     ...(timeline.omitsEarlierProblem ? [l10n.t('Trouble that began before this span can be missing.')] : []),
     // These numbers are from before the filters.
     ...(focus === undefined && timeline.filters.length === 0
@@ -352,6 +350,21 @@ function extentTexts(timeline: Timeline): readonly string[] {
       : []),
     ...(omittedLines > 0 ? [l10n.t('More lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ];
+}
+
+function describeReadNamespaces({ readNamespaces, problems }: Timeline): readonly string[] {
+  if (readNamespaces === undefined) {
+    return [];
+  }
+  if (readNamespaces === 'all') {
+    return [l10n.t('All namespaces were read.')];
+  }
+  const names = firstNames(readNamespaces, maxNamedNamespaces, nameText);
+  const skipped =
+    problems.length > 0
+      ? l10n.t('The others were skipped: What Changed reads all.')
+      : l10n.t('Effects on the others were not checked: What Changed reads all.');
+  return [l10n.t('Namespaces that were read: {0}.', names), skipped];
 }
 
 function describeWriteCount({ earlier, writes, recordedSince }: Timeline): string {

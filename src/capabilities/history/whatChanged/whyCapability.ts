@@ -4,12 +4,14 @@ import type { ShapeType } from '../../../core/base/shape';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { findWaiting } from '../../../core/inspection/whatChanged/focus';
 import { ObjectReader } from '../../../core/inspection/whatChanged/objectReader';
+import { kindOf } from '../../../core/inspection/whatChanged/timelineFacts';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
+import { textAt } from '../../../core/kubernetes/json';
 import { objectOfKey } from '../../../core/kubernetes/registryObjects';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { wholeObject } from '../../../core/kubernetes/secrets/shownValue';
+import { isConditionTrue } from '../../../core/kubernetes/tables/tableLayout';
 import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
@@ -56,6 +58,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     const namespace = object.what === 'namespace' ? object.name : undefined;
     const state = wholeObject(decodeValue(focus, stored.value));
     const timeline = await readTimeline(source, { since, until, all, limit, namespace }, context, focus);
+    const kind = kindOf(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {
@@ -63,8 +66,9 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
       followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
       ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
       ...timeline,
-      focus: objectText({ ...object, kind: kindOfKey(object) }),
-      focusKind: kindOfKey(object),
+      focus: objectText({ ...object, kind }),
+      focusKind: kind,
+      isFocusReady: (kind === 'Pod' && isConditionTrue(state ?? null, 'Ready')) || undefined,
     };
   },
   report: timelineReport,

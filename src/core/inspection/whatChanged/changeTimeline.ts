@@ -6,8 +6,6 @@ import type { FieldChange } from '../../kubernetes/diff';
 export interface TimelineOptions extends WriteSpan {
   /** Returns false for the keys with the prefix that are to be ignored. */
   readonly includes?: (key: Uint8Array) => boolean;
-  /** Set by `whatChanged` itself: the namespaces whose objects are `within` the read. */
-  readonly namespaces?: ReadonlySet<string>;
   /** The maximum number of lines. By default 10, or fewer if the cause is clear. A stopped controller and later values of listed fields are added. */
   readonly limit?: number | undefined;
   /** True if the changes that left no recorded trouble are lines too. */
@@ -262,8 +260,8 @@ export interface ChangeTimeline extends ReadWrites {
   readonly isDifference: boolean;
   /** Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds since 1970. */
   readonly recordedSince?: number | undefined;
-  /** Set if other namespaces were skipped. The numbers of writes and of affected objects are then only about these. */
-  readonly readNamespaces?: readonly string[];
+  /** Set if the read began at the namespace of one object. The numbers of writes and of affected objects are only about these. */
+  readonly readNamespaces?: readonly string[] | 'all';
   /** True if there are Kubernetes objects from before the span whose state was not read. */
   readonly omitsEarlierProblem: boolean;
 }

@@ -48,7 +48,10 @@ export function findUnpulledImage(pod: JsonObject | undefined): string | undefin
   const containers = ['initContainers', 'containers'].flatMap(list => objectsAt(pod, 'spec', list));
   // The status can still have the image that ran before.
   const container = waiting && (containers.find(({ name }) => name === waiting.name) ?? waiting);
-  return textAt(container, 'image')?.slice(0, maxImage);
+  const image = textAt(container, 'image');
+  // A valid reference has an `@` only before its digest. What is before any other can be a user with a password.
+  const afterUser = image?.replace(/@[a-z\d]+:[a-f\d]{32,}$/, '').lastIndexOf('@') ?? -1;
+  return (afterUser < 0 ? image : `…${image?.slice(afterUser)}`)?.slice(0, maxImage);
 }
 
 /** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */

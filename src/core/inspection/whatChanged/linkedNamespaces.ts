@@ -4,7 +4,8 @@ import { bytesFromText } from '../../base/bytes';
 import { walkValues } from '../../keyspace/walkValues';
 import { selectRows } from './causes/causeTable';
 import { resemblesProgram, runsNetwork } from './causes/edgeTypes';
-import { rankEvidence, type Suspect } from './causes/findSuspects';
+import type { Suspect } from './causes/findSuspects';
+import type { Change } from './change';
 import type { EdgeType } from './changeTimeline';
 import { personalWriter, systemWriter } from './concern';
 import type { Dependent } from './dependencies';
@@ -47,15 +48,17 @@ export async function findLinkedNamespaces(
   const { registry } = first.problem;
   const linked = new Set<string | undefined>();
   const named = new Set(followed.flatMap(listNamedNamespaces));
-  const changed = facts.changes.filter(({ cause }) => cause.object?.kind === 'Namespace');
-  for (const { cause } of changed.filter(({ cause }) => named.has(cause.object?.name ?? ''))) {
-    linked.add(cause.object?.name);
-  }
   await visitKeys(facts, [`${registry}/namespaces/`], ({ name }) => {
-    if (named.has(name)) {
+    if (named.delete(name)) {
       linked.add(name);
     }
   });
+  // Most of the remaining words are parts of other names, so the history is only searched for them if a cause is lacking.
+  if (named.size > 0 && followed.some(({ suspects: [best] }) => !best || !isStrong(best))) {
+    for (const name of await findDeletedNamespaces(facts, registry, named)) {
+      linked.add(name);
+    }
+  }
   const programs = [...new Set(followed.flatMap(listPrograms))];
   const needsNetwork = followed.some(({ problem }) => listEdges(problem).has('networkedBy'));
   if (needsNetwork || programs.length > 0) {
@@ -70,15 +73,51 @@ export async function findLinkedNamespaces(
   return [...linked].filter(name => name !== undefined);
 }
 
+/** The fields with which a workload stops, or takes room, ports or nodes from others. */
+const competingFields = /\.(replicas|parallelism|priority\w*|ports|hostNetwork|resources|affinity|suspend)\b/;
+
+/** Returns true for a change that can affect objects of other namespaces. Only those objects have the edges that lead to it. */
+export function canAffectOthers({ cause: { object, action, fields }, traits }: Change): boolean {
+  if (object && runsNetwork(object)) {
+    return action !== 'created';
+  }
+  // The others are claims, which belong to one namespace.
+  const takesHostPort = traits.exclusives?.some(each => /^\d+$/.test(each));
+  if (takesHostPort) {
+    return true;
+  }
+  const isOfService = object?.kind === 'Service' || object?.kind === 'NetworkPolicy';
+  return action === 'changed' && (isOfService || fields.some(({ path }) => competingFields.test(path)));
+}
+
 function canHaveCauseAnywhere({ problem, suspects: [best] }: FollowedProblem): boolean {
   if (best?.evidence === 'named') {
     return false;
   }
   // Every crash has a `related` row with such an edge. A guess of that class is not worth reading a whole cluster.
-  return selectRows(problem).some(
-    row =>
-      rankEvidence(row) <= rankEvidence({ evidence: 'fitting' }) && row.route.flat().some(edge => openEdges.has(edge)),
-  );
+  return selectRows(problem).some(row => isStrong(row) && row.route.flat().some(edge => openEdges.has(edge)));
+}
+
+function isStrong({ evidence }: Pick<Suspect, 'evidence'>): boolean {
+  return evidence === 'named' || evidence === 'fitting';
+}
+
+/** Returns those of some names whose deletion is in the history or in the audit log. */
+async function findDeletedNamespaces(
+  { source, options, changes, since, until }: TimelineFacts,
+  registry: string,
+  names: ReadonlySet<string>,
+): Promise<ReadonlySet<string>> {
+  const audited = changes.flatMap(({ cause: { object } }) => (object?.kind === 'Namespace' ? [object.name] : []));
+  const found = new Set(audited.filter(name => names.has(name)));
+  const prefix = bytesFromText(`${registry}/namespaces/`);
+  await source.readWrites({ since, until, prefix, signal: options.signal }, ({ key, action }) => {
+    const place = action === 'deleted' ? placeOf(key, source.etcdPrefixes) : undefined;
+    if (place?.what === 'namespace' && names.has(place.name)) {
+      found.add(place.name);
+    }
+  });
+  return found;
 }
 
 function listEdges(problem: Dependent): ReadonlySet<EdgeType> {
@@ -94,7 +133,9 @@ function listNamedNamespaces({ problem, suspects }: FollowedProblem): readonly s
   const edges = listEdges(problem);
   const called = edges.has('calls') || edges.has('callsThrough') ? [...hosts] : [];
   const mentioned = suspects.filter(isByProgram).flatMap(({ change }) => change.traits.mentions ?? []);
-  return [...ofIds, ...called.map(host => host.split('.')[1] ?? ''), ...mentioned];
+  return [...ofIds, ...called.map(host => host.split('.')[1] ?? ''), ...mentioned].filter(word =>
+    /^[a-z\d-]+$/.test(word),
+  );
 }
 
 /** Returns the programs that the object waits for, and those that have written its suspects: their orders are often beside them. */

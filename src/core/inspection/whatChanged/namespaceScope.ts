@@ -61,13 +61,19 @@ export function spansOfNamespaces(
   namespaces: readonly string[],
 ): readonly Span[] {
   const spanOf = (prefix: string) => prefixRange(bytesFromText(`${prefix}/`));
-  const skipped = unitedSpans(directories.map(({ registry, path }) => spanOf(`${registry}/${path}`)));
+  const skipped = unitedSpans([
+    ...directories.map(({ registry, path }) => spanOf(`${registry}/${path}`)),
+    ...registries.map(registry => spanOf(`${registry}/namespaces`)),
+  ]);
   const clusterWide = unitedSpans(registries.map(spanOf)).flatMap(whole => listGaps(whole, skipped));
   const ofNamespaces = directories.flatMap(({ registry, path }) => {
     const names = [...namespaces, ...[alwaysRead.get(path) ?? []].flat()];
     return names.map(name => spanOf(`${registry}/${path}/${name}`));
   });
-  return unitedSpans([...clusterWide, ...ofNamespaces]);
+  const ownKeys = registries.flatMap(registry =>
+    namespaces.map(name => bytesFromText(`${registry}/namespaces/${name}`)),
+  );
+  return unitedSpans([...clusterWide, ...ofNamespaces, ...ownKeys.map(key => ({ key }))]);
 }
 
 /** Returns the parts of a span between ascending parts of it. */

@@ -76,9 +76,6 @@ export async function addRecorded(
     for (const keyValue of keyValues) {
       const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
       hasObjects ||= place !== undefined;
-      if (facts.isSkippedNamespace(place)) {
-        continue;
-      }
       const time = place && takeState(facts, place, keyValue, { scalings, pending, pods });
       if (place && time !== undefined && keyValue.modRevision <= (since ?? 0n)) {
         floor = Math.max(floor, time);

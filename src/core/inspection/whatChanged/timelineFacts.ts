@@ -341,11 +341,6 @@ export class TimelineFacts {
     );
   }
 
-  /** Returns true for the key of a Namespace whose objects are not read. Only its deletion matters: something can still call into it. */
-  isSkippedNamespace(place: Place | undefined): boolean {
-    return place?.what === 'namespace' && this.options.namespaces?.has(place.name) === false;
-  }
-
   /** Returns true if the value records an earlier write than this one, as after a restore. */
   private isRewritten(write: Write, { action, time }: Opening): boolean {
     const recordsTime = action === 'created' || action === 'changed' || action === 'restarted';

@@ -18,7 +18,7 @@ import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelinePr
 import { isAlarming, isStoppedController, rateRisk, systemWriter } from './concern';
 import { type Dependent, readDependencies } from './dependencies';
 import { findUnpulledImage, listGoverning, readFocus, readNodes, readServices } from './focus';
-import { type FollowedProblem, findLinkedNamespaces } from './linkedNamespaces';
+import { canAffectOthers, type FollowedProblem, findLinkedNamespaces } from './linkedNamespaces';
 import { markUsers } from './markUsers';
 import { canPrecede, estimateDelay, isLongBefore } from './moment';
 import { findNamespacedDirectories, spansOfNamespaces } from './namespaceScope';
@@ -71,9 +71,9 @@ async function explainFromNamespace(
   let options = given;
   for (let widenings = 0; widenings <= maxWidenings && namespaces.size <= maxNamespaces; widenings++) {
     const within = spansOfNamespaces(registries, found.flat(), [...namespaces]);
-    const { timeline, facts, followed } = await explain(source, { ...options, within, namespaces });
+    const { timeline, facts, followed, mayHaveAffectedOthers } = await explain(source, { ...options, within });
     options = { ...given, until: timeline.until };
-    const linked = await findLinkedNamespaces(facts, followed);
+    const linked = mayHaveAffectedOthers ? 'all' : await findLinkedNamespaces(facts, followed);
     if (linked === 'all') {
       break;
     }
@@ -84,7 +84,7 @@ async function explainFromNamespace(
       namespaces.add(name);
     }
   }
-  return (await explain(source, options)).timeline;
+  return { ...(await explain(source, options)).timeline, readNamespaces: 'all' };
 }
 
 interface Explained {
@@ -92,6 +92,8 @@ interface Explained {
   readonly facts: TimelineFacts;
   /** The problems that were asked about, and those from which they can follow. */
   readonly followed: readonly FollowedProblem[];
+  /** True if the object is healthy, so that the question is what its changes have done, and these can reach other namespaces. */
+  readonly mayHaveAffectedOthers: boolean;
 }
 
 async function explain(source: WriteHistory, options: TimelineOptions): Promise<Explained> {
@@ -105,9 +107,6 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
     writes++;
     facts.clock.sawRevision(write);
     const subject = facts.subjects.get(write.id) ?? newSubject(facts, write);
-    if (write.action === 'created' && facts.isSkippedNamespace(subject.place)) {
-      return;
-    }
     if (subject.take === takeEvent || subject.take === takeInternal || !takeHot(facts, subject, write)) {
       subject.take(facts, subject, write);
     }
@@ -212,7 +211,9 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
     recordedSince: lacksHistory ? recordedSince : undefined,
     omitsEarlierProblem: !isSearched && read.since > 1n && facts.clock.first !== undefined,
   };
-  return { timeline, facts, followed: causes.follow(wanted) };
+  const mayHaveAffectedOthers =
+    !hasProblem && facts.changes.some(each => each.id === focus?.root && canAffectOthers(each));
+  return { timeline, facts, followed: causes.follow(wanted), mayHaveAffectedOthers };
 }
 
 /** Notes whether deleted objects exist again. A restore is in no audit log, and has the old times. */
