@@ -2,6 +2,7 @@
 
 import { bytesFromText } from '../../base/bytes';
 import { walkValues } from '../../keyspace/walkValues';
+import { isKnownKind } from '../../kubernetes/references/objectKinds';
 import { selectRows } from './causes/causeTable';
 import { resemblesProgram, runsNetwork } from './causes/edgeTypes';
 import type { Suspect } from './causes/findSuspects';
@@ -76,18 +77,24 @@ export async function findLinkedNamespaces(
 /** The fields with which a workload stops, or takes room, ports or nodes from others. */
 const competingFields = /\.(replicas|parallelism|priority\w*|ports|hostNetwork|resources|affinity|suspend)\b/;
 
+/** The requests, in processors and bytes, from which new Pods can displace others. */
+const muchRoom = { cpu: 1, memory: 2 * 1024 ** 3 };
+
 /** Returns true for a change that can affect objects of other namespaces. Only those objects have the edges that lead to it. */
 export function canAffectOthers({ cause: { object, action, fields }, traits }: Change): boolean {
-  if (object && runsNetwork(object)) {
-    return action !== 'created';
-  }
-  // The others are claims, which belong to one namespace.
+  // The other exclusives are claims, which belong to one namespace.
   const takesHostPort = traits.exclusives?.some(each => /^\d+$/.test(each));
-  if (takesHostPort) {
+  const { cpu = 0, memory = 0, 'nvidia.com/gpu': gpus = 0 } = traits.addedRequests ?? {};
+  if (takesHostPort || cpu >= muchRoom.cpu || memory >= muchRoom.memory || gpus > 0) {
     return true;
   }
-  const isOfService = object?.kind === 'Service' || object?.kind === 'NetworkPolicy';
-  return action === 'changed' && (isOfService || fields.some(({ path }) => competingFields.test(path)));
+  if (!object || action === 'created') {
+    // Somebody has started this Pod without a workload, often for a large job.
+    return object?.kind === 'Pod';
+  }
+  // An operator carries out a custom resource wherever that says.
+  const isForOthers = /^(Service|NetworkPolicy|Lease)$/.test(object.kind) || !isKnownKind(object.kind);
+  return isForOthers || runsNetwork(object) || fields.some(({ path }) => competingFields.test(path));
 }
 
 function canHaveCauseAnywhere({ problem, suspects: [best] }: FollowedProblem): boolean {

@@ -136,7 +136,10 @@ describe('the problems of an invented incident', () => {
     const found = await whatChanged(cluster, { focus: Buffer.from(web) });
     const about = { focus: 'Deployment shop/web', source: { name: '', revision: 1n }, filters: [], files: [] };
     const { verdict } = whatChangedView({ ...found, ...about } as unknown as Timeline);
-    assert.match(`${verdict.level} ${verdict.sentence}`, /^warning Lease kube-system\S+ was not renewed/);
+    assert.match(
+      `${verdict.level} ${verdict.sentence}`,
+      /^warning Deployment shop\/web can have an outdated status: Lease kube-system\S+ was not renewed/,
+    );
   });
 
   it('takes the warnings of a deleted object as ended', async () => {
