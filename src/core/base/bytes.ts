@@ -58,7 +58,9 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   return joinBytes(parts);
 }
 
-/** Like {@link concatBytes}, for any number of parts: more than about 100,000 arguments of a call overflow the stack. */
+/**
+ * Like {@link concatBytes}, for any number of parts: more than about 100,000 arguments of a call overflow the stack.
+ */
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
   const result = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
   let offset = 0;

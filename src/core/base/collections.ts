@@ -129,7 +129,10 @@ export function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): nu
   return items.reduce((sum, item) => sum + numberOf(item), 0);
 }
 
-/** Returns the items that are neither `false` nor undefined, for a list with optional ones: `presentItems([name, isLeader && mark])`. */
+/**
+ * Returns the items that are neither `false` nor undefined, for a list with optional ones:
+ * `presentItems([name, isLeader && mark])`.
+ */
 export function presentItems<T>(items: readonly (T | false | undefined)[]): T[] {
   return items.filter((item): item is T => item !== false && item !== undefined);
 }

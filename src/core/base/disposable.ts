@@ -1,4 +1,7 @@
-/** Register every long-lived object you create. A store that is already disposed immediately disposes objects that are added. */
+/**
+ * Register every long-lived object you create. A store that is already disposed immediately disposes objects that are
+ * added.
+ */
 
 export interface Disposable {
   dispose(): void;

@@ -1,6 +1,6 @@
 /**
- * Outside the UI layer, an error is data: a code and the facts for a message. It never contains a message for users or a value,
- * nor the message of a different error that caused it.
+ * Outside the UI layer, an error is data: a code and the facts for a message. It never contains a message for users or
+ * a value, nor the message of a different error that caused it.
  */
 
 import type { ContextFact, FactsByCode, FactTypes } from './errorFacts';
@@ -144,12 +144,16 @@ export function isEtcdscopeError(error: unknown): error is EtcdscopeError {
   return error instanceof Error && (error as Partial<EtcdscopeError>).isEtcdscopeError === true;
 }
 
-/** A line of a stack trace, with the file and the position in it. The message before the lines can look like any number of them. */
+/**
+ * A line of a stack trace, with the file and the position in it. The message before the lines can look like any number
+ * of them.
+ */
 const frame = /^ {4}at .*?([\w.-]{1,80}\.[cm]?[jt]s:\d+:\d+)\)?$/gm;
 
 /**
- * Returns what may be kept of an error of Node.js or a library: its class, its code, the file that could not be accessed, and
- * where it was thrown. The message is dropped, because it can quote what was read: that of `JSON.parse` repeats its input.
+ * Returns what may be kept of an error of Node.js or a library: its class, its code, the file that could not be
+ * accessed, and where it was thrown. The message is dropped, because it can quote what was read: that of `JSON.parse`
+ * repeats its input.
  */
 export function withoutMessage(error: unknown): Error {
   const { name, code, syscall, path, stack }: Partial<NodeJS.ErrnoException> =
@@ -165,7 +169,9 @@ export function withoutMessage(error: unknown): Error {
   });
 }
 
-/** Returns the text of an error for the log: of ours its code and facts, of others what {@link withoutMessage} keeps. */
+/**
+ * Returns the text of an error for the log: of ours its code and facts, of others what {@link withoutMessage} keeps.
+ */
 export function describeError(error: unknown): string {
   if (!isEtcdscopeError(error)) {
     return withoutMessage(error).stack ?? '';

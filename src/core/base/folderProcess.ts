@@ -1,6 +1,6 @@
 /**
- * The process that works in a temporary folder, such as a local member. It must end before the folder is deleted, also if the process that
- * started it was killed.
+ * The process that works in a temporary folder, such as a local member. It must end before the folder is deleted, also
+ * if the process that started it was killed.
  */
 import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
@@ -20,7 +20,8 @@ const maxChecks = 100;
 const fileIn = (folder: string) => join(folder, 'process');
 
 /**
- * Notes the process that works in a folder, in place of an earlier one. The path of the folder must be in its command line.
+ * Notes the process that works in a folder, in place of an earlier one. The path of the folder must be in its command
+ * line.
  * @param pid undefined if it could not be started.
  */
 export async function noteProcess(folder: string, pid: number | undefined): Promise<void> {
@@ -31,7 +32,10 @@ export async function noteProcess(folder: string, pid: number | undefined): Prom
   }
 }
 
-/** Ends the process that works in a folder. Its id can belong to a different process by now, which has a different command line. */
+/**
+ * Ends the process that works in a folder. Its id can belong to a different process by now, which has a different
+ * command line.
+ */
 export async function endProcessIn(folder: string): Promise<void> {
   const noted = await readRegularFile(fileIn(folder), 20).then(String, () => '');
   const pid = /^[1-9]\d*$/.test(noted) ? Number(noted) : undefined;

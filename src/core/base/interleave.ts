@@ -1,6 +1,7 @@
 /**
- * Yields the items of several sources as they arrive, each with the index of its source. Ends when all have ended, or with the first error.
- * It does not wait for the sources when it ends: the caller must end those that are still waiting, for example with a signal.
+ * Yields the items of several sources as they arrive, each with the index of its source. Ends when all have ended, or
+ * with the first error. It does not wait for the sources when it ends: the caller must end those that are still
+ * waiting, for example with a signal.
  */
 export async function* interleave<Item>(
   sources: readonly AsyncIterable<Item>[],

@@ -5,8 +5,8 @@
 const pieceBytes = 4096;
 
 /**
- * The maximum size of a byte string that is copied to a piece. Longer ones get their own memory. A short string keeps its
- * whole piece in memory, so both sizes are small.
+ * The maximum size of a byte string that is copied to a piece. Longer ones get their own memory. A short string keeps
+ * its whole piece in memory, so both sizes are small.
  */
 export const maxBytesInPiece = 512;
 

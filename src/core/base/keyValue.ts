@@ -4,7 +4,9 @@
  */
 import { emptyBytes } from './bytes';
 
-/** One key, or the half-open range [key, rangeEnd). The single byte 0 as `rangeEnd` means "to the end of the keyspace". */
+/**
+ * One key, or the half-open range [key, rangeEnd). The single byte 0 as `rangeEnd` means "to the end of the keyspace".
+ */
 export interface KeyRange {
   readonly key: Uint8Array;
   readonly rangeEnd?: Uint8Array;
@@ -23,7 +25,9 @@ export interface KeyValue {
   readonly lease: bigint;
   /** True if no file has the value, see {@link RangeRequest.allowsMissingValues}, or if it was too large to keep. */
   readonly isValueMissing?: true;
-  /** True if only keys were requested, and a write-ahead log that lacks its beginning leaves doubts about this state. */
+  /**
+   * True if only keys were requested, and a write-ahead log that lacks its beginning leaves doubts about this state.
+   */
   readonly isLikely?: true;
 }
 
@@ -34,19 +38,19 @@ export interface RangeRequest extends KeyRange {
   /** The revision to read at. Defaults to the current revision. */
   readonly revision?: bigint;
   /**
-   * Omits the values. For a range of several keys, etcd 3.7 and later also omit the leases, as if the keys had none: `addLeases` reads
-   * them.
+   * Omits the values. For a range of several keys, etcd 3.7 and later also omit the leases, as if the keys had none:
+   * `addLeases` reads them.
    */
   readonly keysOnly?: boolean;
   readonly countOnly?: boolean;
   /**
-   * Lets a source omit the keys that were last written before this revision. The count is still that of the whole range. etcd reads
-   * the whole range into memory for this, whatever the limit is.
+   * Lets a source omit the keys that were last written before this revision. The count is still that of the whole
+   * range. etcd reads the whole range into memory for this, whatever the limit is.
    */
   readonly minModRevision?: bigint;
   /**
-   * True if a key can be returned without its value. A write-ahead log has keys whose values no file has; otherwise, reading one of them
-   * throws `log.valueMissing`, so that nobody takes it for an empty one.
+   * True if a key can be returned without its value. A write-ahead log has keys whose values no file has; otherwise,
+   * reading one of them throws `log.valueMissing`, so that nobody takes it for an empty one.
    */
   readonly allowsMissingValues?: boolean;
   /**
@@ -66,7 +70,10 @@ export interface RangeResult {
   readonly revision: bigint;
   /** True if there are more keys than the limit. */
   readonly more: boolean;
-  /** With `sharesMemory`: the response, if it contains these values and nothing else that is in use. The caller may free it. */
+  /**
+   * With `sharesMemory`: the response, if it contains these values and nothing else that is in use. The caller may free
+   * it.
+   */
   readonly memory?: Uint8Array | undefined;
 }
 
@@ -79,8 +86,8 @@ export interface CallOptions {
 export const endOfKeyspace: Uint8Array = new Uint8Array([0]);
 
 /**
- * Returns the end of the range of all keys that begin with `prefix`: the prefix up to its last byte below 0xff, with that
- * byte incremented. If there is no such byte, returns the end of the keyspace.
+ * Returns the end of the range of all keys that begin with `prefix`: the prefix up to its last byte below 0xff, with
+ * that byte incremented. If there is no such byte, returns the end of the keyspace.
  */
 export function prefixEnd(prefix: Uint8Array): Uint8Array {
   for (let length = prefix.length; length > 0; length--) {
@@ -95,7 +102,10 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   return endOfKeyspace;
 }
 
-/** Returns the range of all keys that begin with `prefix`. An empty prefix selects the whole keyspace (key 00, rangeEnd 00). */
+/**
+ * Returns the range of all keys that begin with `prefix`. An empty prefix selects the whole keyspace (key 00, rangeEnd
+ * 00).
+ */
 export function prefixRange(prefix: Uint8Array): Required<KeyRange> {
   return { key: prefix.length === 0 ? new Uint8Array([0]) : prefix, rangeEnd: prefixEnd(prefix) };
 }

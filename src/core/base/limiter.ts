@@ -11,8 +11,8 @@ export class Limiter {
   }
 
   /**
-   * Runs a task. Rejects with code `cancelled` if the signal fires before the task starts. A running task must handle the
-   * signal itself.
+   * Runs a task. Rejects with code `cancelled` if the signal fires before the task starts. A running task must handle
+   * the signal itself.
    */
   run<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {
@@ -27,7 +27,10 @@ export class Limiter {
   }
 }
 
-/** Returns the results in the order of the items, with a limited number of tasks running at once. After a failure, no further one starts. */
+/**
+ * Returns the results in the order of the items, with a limited number of tasks running at once. After a failure, no
+ * further one starts.
+ */
 export async function mapAtOnce<Item, Result>(
   items: readonly Item[],
   maxRunning: number,

@@ -20,7 +20,9 @@ export function isLoopbackUrl(url: string): boolean {
   return isLoopback(host);
 }
 
-/** Returns the loopback URLs that occur more than once. If members advertise them, each member means its own machine. */
+/**
+ * Returns the loopback URLs that occur more than once. If members advertise them, each member means its own machine.
+ */
 export function findRepeatedLoopback(urls: readonly string[]): ReadonlySet<string> {
   const seen = new Set<string>();
   const repeated = new Set<string>();

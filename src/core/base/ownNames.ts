@@ -1,6 +1,6 @@
 /**
- * Names of files and folders that say which process they belong to. What a killed process has left is recognized by its name, and what
- * another window still uses is never touched.
+ * Names of files and folders that say which process they belong to. What a killed process has left is recognized by its
+ * name, and what another window still uses is never touched.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -15,8 +15,8 @@ import { readRegularFile } from './regularFile';
 const ownName = /^(.+)-(\d+)(?:\.(\d*))?-[A-Za-z0-9]{6}$/;
 
 /**
- * Maximum age in milliseconds of what a different machine has created. A home directory can be shared with machines that no longer exist,
- * such as containers.
+ * Maximum age in milliseconds of what a different machine has created. A home directory can be shared with machines
+ * that no longer exist, such as containers.
  */
 const maxAge = 7 * 24 * 60 * 60 * 1000;
 
@@ -96,8 +96,8 @@ async function isRunning(pid: number, start = ''): Promise<boolean> {
 }
 
 /**
- * Returns when a process started, in ticks since the machine did (proc_pid_stat(5), field 22). Undefined on other systems than Linux, and
- * for a process that has ended, whether its parent has noticed or not.
+ * Returns when a process started, in ticks since the machine did (proc_pid_stat(5), field 22). Undefined on other
+ * systems than Linux, and for a process that has ended, whether its parent has noticed or not.
  */
 async function findStart(pid: number): Promise<string | undefined> {
   try {

@@ -1,6 +1,6 @@
 /**
- * Files and folders that get their names when they are complete. Until then they can contain Secrets, so they must not stay behind, however
- * the process ends.
+ * Files and folders that get their names when they are complete. Until then they can contain Secrets, so they must not
+ * stay behind, however the process ends.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -91,8 +91,10 @@ async function isWrittenSince(path: string, time: number): Promise<boolean> {
 }
 
 /**
- * Fails if renaming a file to this path would replace something other than a regular file: a link, a device such as /dev/null, or a pipe.
- * @throws An error like those of Node.js, with the code `EFTYPE`; `ETXTBSY` for a file that the running command has opened.
+ * Fails if renaming a file to this path would replace something other than a regular file: a link, a device such as
+ * /dev/null, or a pipe.
+ * @throws An error like those of Node.js, with the code `EFTYPE`; `ETXTBSY` for a file that the running command has
+ * opened.
  */
 export async function checkReplaceable(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined);
@@ -109,7 +111,8 @@ export async function checkReplaceable(path: string): Promise<void> {
 }
 
 /**
- * Writes a whole file that only its owner can read, and replaces a file with this name. If that fails, the old file is as it was.
+ * Writes a whole file that only its owner can read, and replaces a file with this name. If that fails, the old file is
+ * as it was.
  * @throws The error of Node.js, or that of {@link checkReplaceable}.
  */
 export async function replacePrivateFile(path: string, bytes: Uint8Array | AsyncIterable<Uint8Array>): Promise<void> {

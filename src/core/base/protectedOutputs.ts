@@ -1,4 +1,7 @@
-/** Keeps a command from replacing a file that it has opened. Its arguments do not name all of them: a database has a `-wal` file beside it. */
+/**
+ * Keeps a command from replacing a file that it has opened. Its arguments do not name all of them: a database has a
+ * `-wal` file beside it.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Stats } from 'node:fs';
 

@@ -46,7 +46,10 @@ export async function statRegularFile(path: string): Promise<Stats> {
   return await naming(path, async () => regular(await stat(fullPath(path))));
 }
 
-/** Returns a string that changes when a file does. Take it before reading the file, or it can describe newer content than was read. */
+/**
+ * Returns a string that changes when a file does. Take it before reading the file, or it can describe newer content
+ * than was read.
+ */
 export async function fileVersion(path: string): Promise<string> {
   const stats = await statRegularFile(path).catch(() => undefined);
   return `${stats?.size} ${stats?.mtimeMs}`;
@@ -141,8 +144,8 @@ async function naming<T>(path: string, task: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Deletes files and folders when the process ends, unless the result is disposed of before: what contains Secrets must not stay behind if a
- * window is closed.
+ * Deletes files and folders when the process ends, unless the result is disposed of before: what contains Secrets must
+ * not stay behind if a window is closed.
  */
 export function removeAtExit(paths: readonly string[]): Disposable {
   const remove = () => {

@@ -8,7 +8,10 @@ export interface RemotePath {
   readonly path: string;
 }
 
-/** Parses `HOST:/PATH`, as scp writes it. Returns undefined for a URL, and for a path on this machine, also one with a drive letter. */
+/**
+ * Parses `HOST:/PATH`, as scp writes it. Returns undefined for a URL, and for a path on this machine, also one with a
+ * drive letter.
+ */
 export function parseRemotePath(location: string): RemotePath | undefined {
   const [, host, path] = /^([\w[][\w.@:[\]-]+):(~?\/(?!\/).*)$/s.exec(location) ?? [];
   return host && path ? { host, path } : undefined;

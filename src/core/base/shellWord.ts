@@ -4,8 +4,9 @@ import { visible } from './visible';
 const unsafeInSingleQuotes = /(['‘’‚‛&|<>^]+)/;
 
 /**
- * Returns a value quoted as a single argument for a POSIX shell, on one line. Nothing in it is run either if the command is pasted into
- * PowerShell or cmd. Double quotes are replaced: PowerShell before 7.3 does not escape them for programs, so that a name could add options.
+ * Returns a value quoted as a single argument for a POSIX shell, on one line. Nothing in it is run either if the
+ * command is pasted into PowerShell or cmd. Double quotes are replaced: PowerShell before 7.3 does not escape them for
+ * programs, so that a name could add options.
  */
 export function shellWord(given: string): string {
   const text = visible(given).replaceAll('"', '\uFFFD');

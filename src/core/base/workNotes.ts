@@ -1,6 +1,6 @@
 /**
- * Small private files about work in progress, in folders that all processes of the user share. The notes of a killed process stay, and the
- * next one learns from them what is left to clean up or to finish.
+ * Small private files about work in progress, in folders that all processes of the user share. The notes of a killed
+ * process stay, and the next one learns from them what is left to clean up or to finish.
  */
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';

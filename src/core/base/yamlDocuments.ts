@@ -21,15 +21,18 @@ export class YamlNestingError extends Error {
 export interface YamlOptions extends DocumentOptions, ParseOptions, SchemaOptions {
   /** The maximum number of nested collections. */
   readonly maxNesting: number;
-  /** The maximum number of tokens, including whitespace and line endings. Each takes microseconds, regardless of its length. */
+  /**
+   * The maximum number of tokens, including whitespace and line endings. Each takes microseconds, regardless of its
+   * length.
+   */
   readonly maxTokens?: number;
   /** Called with the offset of each line. */
   readonly onNewLine?: (offset: number) => void;
 }
 
 /**
- * Parses the YAML documents of a text, each with its errors. Does not detect duplicate keys: the `yaml` package compares
- * each key with all others, which takes minutes for a large value.
+ * Parses the YAML documents of a text, each with its errors. Does not detect duplicate keys: the `yaml` package
+ * compares each key with all others, which takes minutes for a large value.
  *
  * @throws {YamlNestingError}, and a RangeError for more tokens than allowed.
  */
@@ -38,8 +41,8 @@ export function readYamlDocuments(
   { maxNesting, maxTokens, onNewLine, ...options }: YamlOptions,
 ): Document.Parsed[] {
   const composer = new Composer({ ...options, uniqueKeys: false });
-  // A malicious text can have an error every two characters. Creating their stack traces, which are not used, would take
-  // most of the time.
+  // A malicious text can have an error every two characters. Creating their stack traces, which are not used, would
+  // take most of the time.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
@@ -52,8 +55,9 @@ export function readYamlDocuments(
 }
 
 /**
- * Parses a text into tokens, and checks the nesting while it grows. Parser and composer recurse over nested collections,
- * and a stack overflow can terminate the whole process if V8 is compiling a regular expression at that moment.
+ * Parses a text into tokens, and checks the nesting while it grows. Parser and composer recurse over nested
+ * collections, and a stack overflow can terminate the whole process if V8 is compiling a regular expression at that
+ * moment.
  */
 function yamlTokens(
   text: string,

@@ -2,7 +2,10 @@
 
 export const blockHeaderBytes = 3;
 
-/** Returns the bytes of memory that a frame requires, and the length of its header, for which its first five bytes are enough. */
+/**
+ * Returns the bytes of memory that a frame requires, and the length of its header, for which its first five bytes are
+ * enough.
+ */
 export function readFrameHeader(bytes: Uint8Array): { window: number; length: number; hasChecksum: boolean } {
   const [descriptor = 0, windowByte = 0] = bytes.subarray(4, 6);
   const isSingleSegment = (descriptor & 0x20) !== 0;

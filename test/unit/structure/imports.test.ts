@@ -10,13 +10,16 @@ const belowVsCode = ['src/core', 'src/report', 'src/capabilities', 'src/sources'
 /** A page has neither Node nor the translations of `@vscode/l10n`. */
 const forPages = [
   'src/protocol',
+  'src/core/base/collections',
   'src/core/base/shape',
   ...['buttons', 'membersView', 'quantityText', 'reportView', 'sentences', 'timeText', 'verdict'].map(
     name => `src/report/${name}`,
   ),
 ];
 
-/** What the files of a folder may import besides those of the same folder. Of several that match, the longest counts. */
+/**
+ * What the files of a folder may import besides those of the same folder. Of several that match, the longest counts.
+ */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/base': [],
   'src/core/keyspace': base,
@@ -62,8 +65,8 @@ const importersOfPackage: Readonly<Record<string, readonly string[]>> = {
 const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(name => name !== 'shared');
 
 /**
- * What VS Code may import from a subject of `src/capabilities`. Only the subject of the same name imports its `index.ts`. These files are
- * for all, as are those at the top of `src/capabilities`.
+ * What VS Code may import from a subject of `src/capabilities`. Only the subject of the same name imports its
+ * `index.ts`. These files are for all, as are those at the top of `src/capabilities`.
  */
 const entryFiles: Readonly<Record<string, readonly string[]>> = {
   backups: ['rebuild/earlierMoment'],
@@ -103,7 +106,10 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
   values: ['documentFormat', 'encodeDocument', 'putCapability', 'reviewWrite', 'writeHazards'],
 };
 
-/** The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the package. */
+/**
+ * The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the
+ * package.
+ */
 const loadedOnFirstUse = {
   gRPC: [
     'src/core/etcd',
@@ -310,7 +316,9 @@ describe('the imports', () => {
       for (const each of imports.filter(
         ({ from, isType }) => !isType && (from === `${file}.ts` || from === `${file}/index.ts`),
       )) {
-        wrong.push(...(each.specifier === 'vscode' ? [each] : []));
+        if (each.specifier === 'vscode') {
+          wrong.push(each);
+        }
         reached.add(each.to ?? file);
       }
     }
