@@ -20,7 +20,9 @@ export function folderOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/') + 1);
 }
 
-/** Returns the folder that has all files of the node that a file is from. In an unknown layout, that is its own folder. */
+/**
+ * Returns the folder that has all files of the node that a file is from. In an unknown layout, that is its own folder.
+ */
 export function findNodeFolder(path: string): string {
   const at = path.search(belowNode);
   return at > 1 ? path.slice(0, at) : folderOf(path);

@@ -17,7 +17,9 @@ export interface Failure {
   readonly signal: Signal;
 }
 
-/** Whether the process of a member runs, for the rules. `starting`: its log ends before it has a leader or misses one. */
+/**
+ * Whether the process of a member runs, for the rules. `starting`: its log ends before it has a leader or misses one.
+ */
 export type RunState = 'serving' | 'leaderless' | 'starting' | 'down' | 'unknown';
 
 export interface Cluster {
@@ -40,12 +42,19 @@ export interface Cluster {
   readonly quorum: 'kept' | 'lost' | 'unknown';
 }
 
-/** The prober repeats a failure every 5 s, and can report one for that long after it is over (rafthttp/probing_status.go). */
+/**
+ * The prober repeats a failure every 5 s, and can report one for that long after it is over
+ * (rafthttp/probing_status.go).
+ */
 const proberInterval = 6 * second;
 
-/** Returns the run that says how a member is doing: not the last one, if the log ends in the middle of one more failing start. */
+/**
+ * Returns the run that says how a member is doing: not the last one, if the log ends in the middle of one more failing
+ * start.
+ */
 export function currentRun({ runs }: Member): Run | undefined {
-  const [last, before] = [runs.at(-1), runs.at(-2)];
+  const last = runs.at(-1);
+  const before = runs.at(-2);
   const isUndecided = last && !endOf(last) && !lastOf(last, 'ready', 'elected', 'noLeader');
   return isUndecided &&
     before &&
@@ -197,7 +206,9 @@ function hasReturned(member: Member, { time }: Evidence): boolean {
   return time > 0 && run !== undefined && run.from > time && lastOf(run, 'ready') !== undefined;
 }
 
-/** Returns true if a peer has opened a stream to a member long before that one failed to reach it, and still holds it. */
+/**
+ * Returns true if a peer has opened a stream to a member long before that one failed to reach it, and still holds it.
+ */
 export function isCalledBy({ from, signal: { peer, last } }: Failure): boolean {
   const run = currentRun(from);
   const called = run && lastAbout(run, peer, 'called');
@@ -272,7 +283,10 @@ function votersOf(members: readonly Member[]): readonly Member[] | undefined {
   );
 }
 
-/** Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the diagnostic data does not say. */
+/**
+ * Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the diagnostic data
+ * does not say.
+ */
 export function isAlone({ voters, members }: Cluster, member: Member): boolean | undefined {
   if (voters) {
     return voters.every(each => each === member);

@@ -1,4 +1,7 @@
-/** Decides which lines of the programs around etcd are current: neither outdated by their own log, nor contradicted by a member. */
+/**
+ * Decides which lines of the programs around etcd are current: neither outdated by their own log, nor contradicted by a
+ * member.
+ */
 
 import { groupBy } from '../base/collections';
 import type { NodeProfile } from '../nodes/nodeProfile';
@@ -19,7 +22,8 @@ export interface Report extends Signal {
 /** The kubelet waits up to 5 min between two starts, and a program that ends logs nothing in between. */
 export const maxPause = 6 * minute;
 /** Logs can be in different time zones, which are between half an hour and 14 hours from UTC. */
-const [minZoneOffset, maxZoneOffset] = [25 * minute, 15 * hour];
+const minZoneOffset = 25 * minute;
+const maxZoneOffset = 15 * hour;
 
 /** What a client gets from an etcd that is down. A wrong certificate or request fails with a healthy one too. */
 const outages: readonly Signal['reason'][] = ['refused', 'timeout', 'closed', 'cut', 'silent', 'noAnswer'];

@@ -1,4 +1,7 @@
-/** Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a table in `logs`. */
+/**
+ * Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a
+ * table in `logs`.
+ */
 
 import { groupBy } from '../base/collections';
 import type { MemberState } from '../health/members/memberState';
@@ -60,12 +63,18 @@ export interface Diagnosis {
   readonly remarks: readonly Finding<RemarkId>[];
   /** The number of lines about lost connections, elections and waiting reads since the first evidence of a cause. */
   readonly consequences: number;
-  /** The last lines and the distinct errors that no finding quotes, the most recent first. `count` is 0 for a line that is no error. */
+  /**
+   * The last lines and the distinct errors that no finding quotes, the most recent first. `count` is 0 for a line that
+   * is no error.
+   */
   readonly errors: readonly (Evidence & { readonly count: number })[];
   readonly unread: readonly UnreadFile[];
 }
 
-/** What members answer and what their nodes have now. In both lists, a cause comes before those that can be its consequences. */
+/**
+ * What members answer and what their nodes have now. In both lists, a cause comes before those that can be its
+ * consequences.
+ */
 const presentRules: readonly Rule[] = [
   resetNode,
   duplicateManifest,

@@ -10,7 +10,10 @@ export interface Evidence {
   readonly time: number;
 }
 
-/** Returns true if a line was written after a different one, or if that one is absent. Times in a file can be rounded or missing. */
+/**
+ * Returns true if a line was written after a different one, or if that one is absent. Times in a file can be rounded or
+ * missing.
+ */
 export function isAfter(later: Evidence | undefined, earlier: Evidence | undefined): boolean {
   if (!later || !earlier) {
     return later !== undefined;
@@ -23,7 +26,9 @@ export function latestOf(lines: readonly (Evidence | undefined)[]): Evidence | u
 }
 
 /** Milliseconds. */
-export const [second, minute, hour] = [1000, 60_000, 3_600_000];
+export const second = 1000;
+export const minute = 60_000;
+export const hour = 3_600_000;
 
 /** The latest time that a line can have, in milliseconds since 1970: the year 2200. */
 export const maxTime = 7_258_118_400_000;
@@ -35,7 +40,10 @@ export function hasYear(time: number): boolean {
   return new Date(time).getUTCFullYear() !== unknownYear;
 }
 
-/** Returns the milliseconds from one time to another. If one has no year, they are taken to be less than half a year apart. */
+/**
+ * Returns the milliseconds from one time to another. If one has no year, they are taken to be less than half a year
+ * apart.
+ */
 export function elapsedBetween(from: number, to: number): number {
   if (hasYear(from) && hasYear(to)) {
     return to - from;

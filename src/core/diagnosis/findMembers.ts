@@ -337,7 +337,10 @@ class Roll {
     }
   }
 
-  /** Without its log, a data directory does not say whose it is. As many directories as missing members are those members. */
+  /**
+   * Without its log, a data directory does not say whose it is. As many directories as missing members are those
+   * members.
+   */
   private identifyDirectories(stored: readonly SnapshotMember[]): void {
     const anonymous = this.members.filter(
       ({ ids, files }) => ids.size === 0 && files.some(({ directory }) => directory),

@@ -114,7 +114,10 @@ export interface Finding<Id extends string = CauseId> {
   readonly defect?: Advisory | undefined;
 }
 
-/** A pure function of the cluster. `earlier` has the causes of the rules before it, whose consequences it must not report. */
+/**
+ * A pure function of the cluster. `earlier` has the causes of the rules before it, whose consequences it must not
+ * report.
+ */
 export type Rule<Id extends string = CauseId> = (
   cluster: Cluster,
   earlier: readonly Finding[],

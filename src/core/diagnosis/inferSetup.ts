@@ -1,6 +1,7 @@
 /** How a member is probably run, for steps that are printed. Logs contribute to it, so it must never be carried out. */
 
 import { isIP } from 'node:net';
+import { presentItems } from '../base/collections';
 import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
 import { blanks, type ClientFiles, type NodeSetup } from '../nodes/nodeSetup';
 import { hostOf } from '../nodes/urlParts';
@@ -14,7 +15,9 @@ function findAmong<T>(
   member: Member | undefined,
   read: (member: Member) => T | undefined,
 ): T | undefined {
-  return [...(member ? [member] : []), ...cluster.members].map(read).find(value => value !== undefined);
+  return presentItems([member, ...cluster.members])
+    .map(read)
+    .find(value => value !== undefined);
 }
 
 export function inferFlag(cluster: Cluster, member: Member | undefined, name: string): string | undefined {
@@ -51,7 +54,10 @@ export function inferEndpoint(cluster: Cluster, member: Member): string | undefi
   return flagOf(member, 'advertise-client-urls')?.split(',')[0] || member.listed?.clientUrl || similar || undefined;
 }
 
-/** A log alone is named after its file, its container or etcd's default. Several logs must be told apart by whatever names they have. */
+/**
+ * A log alone is named after its file, its container or etcd's default. Several logs must be told apart by whatever
+ * names they have.
+ */
 function inferHost({ members }: Cluster, member: Member): string {
   const { name, node, isNamed, runs } = member;
   const isLogged = runs.some(({ origin, program }) => origin === name && (program !== 'container' || isIP(name)));
@@ -81,7 +87,10 @@ function inferSystem(member: Member): NodeSetup['system'] | undefined {
   );
 }
 
-/** A node can have a second etcd, for Events. The driver checks that the unit has the peer URL and the data directory of the member. */
+/**
+ * A node can have a second etcd, for Events. The driver checks that the unit has the peer URL and the data directory of
+ * the member.
+ */
 function inferUnit({ node, runs, files }: Member): string | undefined {
   if (node?.launcher?.kind === 'unit') {
     return node.launcher.service;

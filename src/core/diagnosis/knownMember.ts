@@ -65,7 +65,10 @@ export function factOnNode({ node }: Member, path: string, text = ''): Evidence 
   return factIn(`${node?.folder.slice(0, -1)}${path}`, text);
 }
 
-/** Returns the evidence that the node of a member runs no etcd. A killed process logs nothing, so only this shows that it is gone. */
+/**
+ * Returns the evidence that the node of a member runs no etcd. A killed process logs nothing, so only this shows that
+ * it is gone.
+ */
 export function absenceOf(member: Member): Evidence | undefined {
   return member.node?.isRunning === false ? factOnNode(member, '/proc', 'no etcd process') : undefined;
 }

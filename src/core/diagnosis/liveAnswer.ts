@@ -1,6 +1,7 @@
 /** What a member says about itself now, which is the strongest evidence. */
 
 import { bytesFromText } from '../base/bytes';
+import { presentItems } from '../base/collections';
 import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
@@ -75,14 +76,14 @@ export async function readLiveAnswer(
   const alarms = [...new Set(raised.map(({ type }) => type))];
   const isCutOff = status.leader !== 0n && !status.isLearner && !(await servesReads(store, options));
   const leader = members?.find(({ id }) => id === status.leader)?.name ?? status.leader.toString(16);
-  const facts = [
+  const facts = presentItems([
     `cluster=${clusterId.toString(16)}`,
-    ...(members ? [`members=${members.map(member => member.name || '?').sort()}`] : []),
+    members ? `members=${members.map(member => member.name || '?').sort()}` : undefined,
     `leader=${status.leader === 0n ? 'none' : leader}`,
     isCutOff ? 'linearizable-read=timeout' : '',
     `revision=${revision}`,
     ...(alarms.length > 0 ? [`alarms=${alarms}`, `dbSize=${status.databaseSize}`] : []),
-  ];
+  ]);
   const evidence = factIn(name, facts.filter(Boolean).join(' '));
   return {
     id: memberId.toString(16),
@@ -125,7 +126,9 @@ export function isEmptyMember({ revision, lacksKubernetes }: LiveAnswer): boolea
   return revision <= 1n || lacksKubernetes;
 }
 
-/** Returns the answer whose member list counts: of a cluster with data, then of the largest one, then the most current. */
+/**
+ * Returns the answer whose member list counts: of a cluster with data, then of the largest one, then the most current.
+ */
 export function chooseMainAnswer(answers: readonly LiveAnswer[]): LiveAnswer | undefined {
   const ranks: readonly ((answer: LiveAnswer) => number | boolean | bigint)[] = [
     answer => !isEmptyMember(answer),

@@ -7,8 +7,8 @@ import type { Member } from './knownMember';
 import { findDifferentData, findListing, findMemberList, isFounder, isRelated, isReset } from './membership';
 
 /**
- * Returns the state of each member that is listed, has answered, or whose node was probed. Without a member list, the logs say who the
- * members are.
+ * Returns the state of each member that is listed, has answered, or whose node was probed. Without a member list, the
+ * logs say who the members are.
  */
 export function decideStates(cluster: Cluster, causes: readonly Finding[]): ReadonlyMap<Member, MemberState> {
   const different = findDifferentData(cluster);

@@ -77,7 +77,10 @@ export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Diverge
   return new Map([...findDivergedMembers(compared, voters), ...separate.map(member => [member, 'history'] as const)]);
 }
 
-/** Returns true if a majority agrees against some members. Without any answer, those whose logs report no difference count. */
+/**
+ * Returns true if a majority agrees against some members. Without any answer, those whose logs report no difference
+ * count.
+ */
 export function areOutvoted(cluster: Cluster, diverged: readonly Member[]): boolean {
   const voters = cluster.voters ?? cluster.members;
   const others = voters.filter(voter => !diverged.includes(voter));

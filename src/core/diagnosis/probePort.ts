@@ -1,7 +1,12 @@
-/** Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its client port. */
+/**
+ * Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its
+ * client port.
+ */
+
 import type { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectTcp, type Socket } from 'node:net';
+import { presentItems } from '../base/collections';
 import { throwIfAborted } from '../base/errors';
 import { connectUnverified } from '../etcd/tls/connectTls';
 
@@ -29,7 +34,7 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
   // Inside `AbortSignal.any`, a signal of `AbortSignal.timeout` can be collected as garbage before it fires.
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMilliseconds);
-  const signal = AbortSignal.any([limit.signal, ...(cancel ? [cancel] : [])]);
+  const signal = AbortSignal.any(presentItems([limit.signal, cancel]));
   const isSecure = protocol === 'https:';
   const target = { url, isSecure, host, port: Number(port) || (isSecure ? 443 : 80) };
   const tcp = connectTcp({ host, port: target.port }).on('error', () => undefined);
@@ -44,7 +49,8 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
       const tls = connectUnverified({ target, tls: {}, socket: tcp });
       socket = tls.on('error', () => undefined);
       await once(tls, 'secureConnect', { signal });
-      [state, certificate] = ['answers', tls.getPeerX509Certificate()];
+      state = 'answers';
+      certificate = tls.getPeerX509Certificate();
     }
     socket.on('data', (chunk: Buffer) => {
       text += chunk.toString('latin1', 0, maxAnswer);

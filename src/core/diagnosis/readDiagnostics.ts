@@ -122,8 +122,8 @@ export async function readDiagnostics(
 }
 
 /**
- * Beside the etcd of a control plane, the Pods of other namespaces speak of a different one, and anybody can run them. The errors of an
- * unknown program count only if there is nothing else.
+ * Beside the etcd of a control plane, the Pods of other namespaces speak of a different one, and anybody can run them.
+ * The errors of an unknown program count only if there is nothing else.
  */
 function withoutApplications({ files, unread }: ReadDiagnostics): ReadDiagnostics {
   const hasControlPlane = files.some(({ name, runs }) => runs.length > 0 && findPod(name)?.isOfControlPlane);

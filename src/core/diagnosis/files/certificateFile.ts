@@ -17,10 +17,12 @@ const maxCertificates = 20;
 /** Returns the certificates in a PEM file. Nothing else in it is read, such as a private key. */
 export function readCertificates(file: string, lines: ReadonlyMap<number, string>): readonly FoundCertificate[] {
   const found: (readonly [line: number, certificate: X509Certificate])[] = [];
-  let [start, body] = [0, ''];
+  let start = 0;
+  let body = '';
   for (const [number, line] of lines) {
     if (line.includes('-----BEGIN CERTIFICATE-----')) {
-      [start, body] = [number, ''];
+      start = number;
+      body = '';
     } else if (start > 0 && line.includes('-----END')) {
       try {
         found.push([start, new X509Certificate(Buffer.from(body, 'base64'))]);

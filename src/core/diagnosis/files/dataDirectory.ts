@@ -1,4 +1,7 @@
-/** Judges the files of a member, each one and against the others, as etcd does when it starts (etcd-io/etcd, server/etcdserver/bootstrap.go). */
+/**
+ * Judges the files of a member, each one and against the others, as etcd does when it starts (etcd-io/etcd,
+ * server/etcdserver/bootstrap.go).
+ */
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -58,8 +61,8 @@ export async function readDataDirectory(name: string, path: string, options: Job
 }
 
 /**
- * A running member changes its database, its snap files and the last file of its log while they are read one after the other. If it has
- * no log here, that is in a separate folder.
+ * A running member changes its database, its snap files and the last file of its log while they are read one after the
+ * other. If it has no log here, that is in a separate folder.
  */
 function canComeFromWrites({ problem, log }: DataDirectory): boolean {
   return problem === 'logDamaged'
@@ -157,7 +160,8 @@ async function readLog(folder: string, options: JobOptions): Promise<DataDirecto
 /** Checks a `snappb.Snapshot`: a CRC-32C, and the data that it covers (server/etcdserver/api/snap/snapshotter.go). */
 function isIntactSnap(bytes: Buffer): boolean {
   const reader = new WireReader(bytes);
-  let [stored, computed] = [0, -1];
+  let stored = 0;
+  let computed = -1;
   const isWhole = readFields(reader, 0, bytes.length, tag => {
     if (tag === 1 * 8) {
       stored = reader.uint32();
@@ -170,7 +174,9 @@ function isIntactSnap(bytes: Buffer): boolean {
   return isWhole && stored === computed;
 }
 
-/** Returns the copy with the newest entries, as Raft compares logs: by the term of the last entry, then by its index. */
+/**
+ * Returns the copy with the newest entries, as Raft compares logs: by the term of the last entry, then by its index.
+ */
 export function newestOf(directories: readonly DataDirectory[]): DataDirectory | undefined {
   const logs = directories.flatMap(directory => (directory.log ? [{ directory, ...directory.log }] : []));
   const isOneCluster = logs.length > 1 && logs.every(({ clusterId }) => clusterId === logs[0]?.clusterId);

@@ -95,7 +95,10 @@ export function readPastedOutput(file: string, lines: ReadonlyMap<number, string
   return Object.values(output).some(list => list.length > 0) ? output : undefined;
 }
 
-/** Returns the members in the error with which etcd refuses `--initial-cluster` (server/etcdserver/api/membership/cluster.go, `String`). */
+/**
+ * Returns the members in the error with which etcd refuses `--initial-cluster`
+ * (server/etcdserver/api/membership/cluster.go, `String`).
+ */
 export function membersInError(evidence: Evidence): readonly ListedMember[] {
   const member =
     /\{ID:([\da-f]{1,16}) RaftAttributes:\{PeerURLs:\[([^\s\]]+)[^}]{0,300}\} Attributes:\{Name:(\S*) ClientURLs:\[([^\s\]]*)/g;

@@ -22,7 +22,8 @@ export interface SettingsFile {
   readonly outOfMemory?: Evidence | undefined;
 }
 
-const [maxParts, maxSettings] = [9, 300];
+const maxParts = 9;
+const maxSettings = 300;
 /** Characters. `--initial-cluster` is the longest setting. */
 const maxLine = 8000;
 const maxEvidenceCharacters = 300;
@@ -96,7 +97,8 @@ type AddSetting = (form: Setting['form'], name: string, value: string) => void;
 
 function collectSettings(file: string, lines: readonly (readonly [number, string])[]): SettingsFile['settings'] {
   const settings: SettingsFile['settings'][number][] = [];
-  let [section, variable] = ['', ''];
+  let section = '';
+  let variable = '';
   for (const [number, line] of lines) {
     const add: AddSetting = (form, name, value) => {
       if (settings.length < maxSettings) {

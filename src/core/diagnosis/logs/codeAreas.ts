@@ -1,4 +1,7 @@
-/** The part of etcd's code that has written a line. That says where to look, and is never a cause: bbolt also panics over an intact file. */
+/**
+ * The part of etcd's code that has written a line. That says where to look, and is never a cause: bbolt also panics
+ * over an intact file.
+ */
 
 /** The first match counts. The names are those of the folders of etcd 3.4 to 3.7, and of its libraries. */
 const areas = [
@@ -19,7 +22,10 @@ export function findArea(place: string): CodeArea | undefined {
   return areas.find(([, pattern]) => pattern.test(place))?.[0];
 }
 
-/** Returns the package in a line of a stack, if it is one of etcd or of its libraries. The logger of Raft only passes a panic on. */
+/**
+ * Returns the package in a line of a stack, if it is one of etcd or of its libraries. The logger of Raft only passes a
+ * panic on.
+ */
 export function readOwnFrame(line: string): string | undefined {
   return /^(?:go\.etcd\.io|github\.com\/(?:etcd-io|coreos|boltdb|k3s-io))\/(?!.*(?:zap|capnslog|Logger\)))([\w/-]{1,200})/.exec(
     line,

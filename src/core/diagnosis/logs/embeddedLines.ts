@@ -22,7 +22,10 @@ export class Continuations {
   /** The lines that can still be a response, which an API server logs as it is. */
   private bodyLines = 0;
 
-  /** Returns true for the rest of a line that was split. It can be text that a client has chosen, but no JSON: etcd escapes its quotes. */
+  /**
+   * Returns true for the rest of a line that was split. It can be text that a client has chosen, but no JSON: etcd
+   * escapes its quotes.
+   */
   isRest({ origin, program, format }: LogLine, length: number): boolean {
     const isRest = this.continued.size > 0 && this.continued.delete(`${origin} ${program}`);
     if (length >= minSplitLine && this.continued.size < maxSplitLines) {

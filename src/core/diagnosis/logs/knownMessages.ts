@@ -1,6 +1,7 @@
 /**
- * What the messages of etcd 3.4 to 3.7 mean (etcd-io/etcd, the folders embed, etcdmain, etcdserver and storage; etcd-io/raft). Each pattern
- * has the wording of the JSON format first, then that of 3.4's text format, whose named groups replace the fields.
+ * What the messages of etcd 3.4 to 3.7 mean (etcd-io/etcd, the folders embed, etcdmain, etcdserver and storage;
+ * etcd-io/raft). Each pattern has the wording of the JSON format first, then that of 3.4's text format, whose named
+ * groups replace the fields.
  */
 
 const id = String.raw`[\da-f]{1,16}`;

@@ -1,13 +1,21 @@
-/** Takes a line of a log out of its wrappers. Lines are Latin-1 here, because decoding UTF-8 takes longer than all the rest. */
+/**
+ * Takes a line of a log out of its wrappers. Lines are Latin-1 here, because decoding UTF-8 takes longer than all the
+ * rest.
+ */
 import { isRecord } from '../../base/isRecord';
 import { textAt, tryParseJson } from '../../kubernetes/json';
 
 export interface LogLine {
   /** The host or the container that a wrapper names; empty if none does. */
   readonly origin: string;
-  /** The program that a wrapper names, such as `etcd`, `k3s` or `systemd`; `container` for a runtime; empty if none does. */
+  /**
+   * The program that a wrapper names, such as `etcd`, `k3s` or `systemd`; `container` for a runtime; empty if none
+   * does.
+   */
   readonly program: string;
-  /** `klog` is the format of Kubernetes, `logrus` that of k3s, RKE2 and k0s. `raw` is anything else, such as a panic. */
+  /**
+   * `klog` is the format of Kubernetes, `logrus` that of k3s, RKE2 and k0s. `raw` is anything else, such as a panic.
+   */
   readonly format: 'json' | 'text' | 'klog' | 'logrus' | 'raw';
   /** In milliseconds since 1970; NaN if the line has none. A time without a zone counts as UTC. */
   readonly time: number;
@@ -223,7 +231,8 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
   if (inner <= 0) {
     return line('raw', '', undefined, text.replace(packageName, ''));
   }
-  const [prefix, rest] = [text.slice(0, inner), text.slice(inner)];
+  const prefix = text.slice(0, inner);
+  const rest = text.slice(inner);
   return (rest.startsWith(jsonStart) ? jsonLine : textLine)(rest, { ...wrapper, prefix });
 }
 
@@ -245,7 +254,8 @@ function chooseLevel(letter: string | undefined): LogLine['level'] {
 }
 
 /**
- * Returns a field of a JSON line as text, a list with commas; empty if it is absent. Parsing the whole line takes four times as long.
+ * Returns a field of a JSON line as text, a list with commas; empty if it is absent. Parsing the whole line takes four
+ * times as long.
  * @param start Such as `,"error":`. No value can contain it, because quotes in strings are escaped.
  */
 export function fieldOf(fields: string, start: string): string {
@@ -321,7 +331,10 @@ const structStart = /\{[A-Za-z]\w{0,60}:(?! ")/;
 const membersStart =
   /^\{(?:ClusterID:[\da-f]{1,16} Members:|ID:[\da-f]{1,16} RaftAttributes:|Name:\S{0,253} ClientURLs:)/;
 
-/** Any struct can hold a value, and a value can hold braces. So what follows is kept only after a last brace that closes them all. */
+/**
+ * Any struct can hold a value, and a value can hold braces. So what follows is kept only after a last brace that closes
+ * them all.
+ */
 function withoutStructs(text: string): string {
   const start = text.search(structStart);
   const dump = text.slice(start);

@@ -20,7 +20,10 @@ export interface ReadLog {
   readonly runs: readonly Run[];
   /** The other programs that say anything about etcd. */
   readonly programs: readonly Run[];
-  /** The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has pasted. */
+  /**
+   * The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has
+   * pasted.
+   */
   readonly otherLines: ReadonlyMap<number, string>;
   readonly errors: readonly LoggedError[];
   /** True if it has more hosts or more starts than are kept. */
@@ -28,9 +31,12 @@ export interface ReadLog {
 }
 
 /** Limits for one file. Older runs keep only how they began and ended. */
-const [maxOrigins, maxRuns, maxDetailedRuns] = [16, 100, 10];
+const maxOrigins = 16;
+const maxRuns = 100;
+const maxDetailedRuns = 10;
 /** In characters. A dump of /metrics has about 200,000. */
-const [maxLine, maxOtherText] = [64 * 1024, 2 * 1024 * 1024];
+const maxLine = 64 * 1024;
+const maxOtherText = 2 * 1024 * 1024;
 const maxOtherLines = 30_000;
 const maxCachedLength = 200;
 const maxStackLines = 20;
@@ -315,7 +321,10 @@ export class LogReader {
     this.errors.noteEnding(at.line.origin);
   }
 
-  /** Returns where a line belongs, after beginning a new run if the line does. Undefined if the file cannot have a further host. */
+  /**
+   * Returns where a line belongs, after beginning a new run if the line does. Undefined if the file cannot have a
+   * further host.
+   */
   private streamOf(at: NumberedLine, stage: number): Stream | undefined {
     const { origin, program } = at.line;
     let stream = this.streams.get(origin);

@@ -1,11 +1,16 @@
-/** Keeps the errors and the last lines of one file, whether or not a rule knows them. So no answer lacks the reason that a log gives. */
+/**
+ * Keeps the errors and the last lines of one file, whether or not a rule knows them. So no answer lacks the reason that
+ * a log gives.
+ */
 
 import type { Evidence } from '../evidence';
 import { decoded, fieldOf, type LogLine, withoutRequests } from './logLine';
 import type { NumberedLine } from './runRecorder';
 
 export interface LoggedError {
-  /** `last` is the last line of a process, whatever it says. `stray` is an error of a program that nothing identifies. */
+  /**
+   * `last` is the last line of a process, whatever it says. `stray` is an error of a program that nothing identifies.
+   */
   readonly kind: 'error' | 'last' | 'stray';
   /** As in `LogLine`. */
   readonly origin: string;
@@ -20,9 +25,12 @@ export interface LoggedError {
 type Entry = Pick<LoggedError, 'kind' | 'origin' | 'gist'> & { count: number; at?: NumberedLine; line?: Evidence };
 
 /** For one file. The oldest give way. */
-const [maxErrors, maxOrigins] = [40, 16];
+const maxErrors = 40;
+const maxOrigins = 16;
 /** Characters. */
-const [maxGist, maxMessage, maxText] = [200, 100, 2000];
+const maxGist = 200;
+const maxMessage = 100;
+const maxText = 2000;
 
 export const errorWords =
   /\b(?:error|err|fail(?:s|ed|ure)?|exception|unable|cannot|time(?:d )?out|refused|denied|unhealthy)\b(?![-_]|"?[=:] ?(?:""|null|<nil>|false|\d))|[a-z](?:Error|Exception|Degraded):/i;

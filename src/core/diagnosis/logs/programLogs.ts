@@ -23,7 +23,9 @@ const mentionsEtcd = /etcd|[:=]23(?:79|80)\b/i;
 /** A name with etcd in it can be any server, so an error counts by its wording or by the port. */
 const clientError =
   /^retrying of unary invoker failed|etcdserver: | is unhealthy: |^x509: |alarm:[A-Z]|[:=]2379\b|^Error: +context deadline|client: etcd cluster is unavailable|ExternalEtcdVersion/;
-/** gRPC logs this for every server, also for plugins at sockets. Some releases spread the address over several lines. */
+/**
+ * gRPC logs this for every server, also for plugins at sockets. Some releases spread the address over several lines.
+ */
 const failedTransport =
   /addrConn\.createTransport failed.{0,300}?(?:379\b|etcd)|^\}\. Err: connection error(?!.*dial unix)/;
 /** Over TCP, an API server calls only etcd with gRPC, and a collector of traces. */
@@ -44,7 +46,10 @@ const callWrappers: ReadonlySet<ProgramMessageId> = new Set([
 const foreignText =
   /(?:user-?[aA]gent[:=]|denied the request|calling webhook|(?:unknown|duplicate) field|Invalid value|\bBody: |(?<=ContainerError):|\boutput=|\bURI=).*?(?=\(total time: \d+ms\)|$)/;
 
-/** A bundle consists mostly of klog and of dumps of objects. After its first lines, those without one of these words are skipped. */
+/**
+ * A bundle consists mostly of klog and of dumps of objects. After its first lines, those without one of these words are
+ * skipped.
+ */
 const maxUnfilteredLines = 2000;
 const relevantWords =
   /etcd|member|learner|leader|transform|storage (?:factory|backend)|total time|cached client|command failed|rpc|379\b|:6443/i;
@@ -242,7 +247,9 @@ export class ProgramLogs {
     return { ...line, message: isAnswer ? `${this.announcement} ${text}` : text };
   }
 
-  /** Returns true for the row of a container that has exited, below that of a successor which has been running for long. */
+  /**
+   * Returns true for the row of a container that has exited, below that of a successor which has been running for long.
+   */
   private isReplacedContainer(text: string): boolean {
     const [, age = '', state, pod = ''] = (text.includes(' etcd ') && containerRow.exec(text)) || [];
     if (state === 'Running') {

@@ -1,4 +1,7 @@
-/** What the programs around etcd say about it, from their source. Wordings of older releases are alternatives in the same pattern. */
+/**
+ * What the programs around etcd say about it, from their source. Wordings of older releases are alternatives in the
+ * same pattern.
+ */
 
 /** The releases or commits that were read. */
 const programs = {
@@ -19,8 +22,8 @@ const programs = {
 
 export interface ProgramMessage {
   /**
-   * A `symptom` follows from something else, and can occur briefly in a healthy start. A `hint` need not be about etcd, and counts only
-   * if nothing else is known. A `recovery` ends the trouble before it.
+   * A `symptom` follows from something else, and can occur briefly in a healthy start. A `hint` need not be about etcd,
+   * and counts only if nothing else is known. A `recovery` ends the trouble before it.
    */
   readonly kind: 'cause' | 'symptom' | 'hint' | 'recovery';
   /** The file with its main wording. Alternatives can be from neighboring files, or from older releases. */
@@ -36,7 +39,10 @@ const row =
     source: `${programs[program]}: ${file}`,
     pattern,
   });
-const [cause, symptom, hint, recovery] = [row('cause'), row('symptom'), row('hint'), row('recovery')];
+const cause = row('cause');
+const symptom = row('symptom');
+const hint = row('hint');
+const recovery = row('recovery');
 
 /** The first match in a line counts, and so does the first row among those of several lines. */
 export const programMessages = {
@@ -338,7 +344,10 @@ export type ProgramMessageId = keyof typeof programMessages;
 
 export const programMessageIds = Object.keys(programMessages) as readonly ProgramMessageId[];
 
-/** One search takes a fraction of the time of all. A reference to a group would get a wrong number in it, so such a pattern is cut there. */
+/**
+ * One search takes a fraction of the time of all. A reference to a group would get a wrong number in it, so such a
+ * pattern is cut there.
+ */
 const anyMessage = new RegExp(
   Object.values(programMessages)
     .map(({ pattern: { source } }) => (/\\\d/.test(source) ? source.slice(0, source.indexOf('(')) : source))

@@ -1,6 +1,12 @@
-/** What the text of an error says: errors of Go's packages net, crypto/tls and crypto/x509, of etcd, of bbolt, and of clients in Python and Lua. */
+/**
+ * What the text of an error says: errors of Go's packages net, crypto/tls and crypto/x509, of etcd, of bbolt, and of
+ * clients in Python and Lua.
+ */
 
-/** The first match counts. A `remote error` is about the certificate of the side that logs it, all others about that of the other side. */
+/**
+ * The first match counts. A `remote error` is about the certificate of the side that logs it, all others about that of
+ * the other side.
+ */
 const reasons = [
   ['notYetValid', /is not yet valid: current time \S+ is before/],
   ['expired', /certificate has expired/],
@@ -53,7 +59,9 @@ export function addressIn(error: string): string {
   return host ? `${host}:${port}` : (address.exec(error)?.[1] ?? '');
 }
 
-/** Texts with which etcd ends or stalls. Only etcd and the programs that embed it write them. The first match counts. */
+/**
+ * Texts with which etcd ends or stalls. Only etcd and the programs that embed it write them. The first match counts.
+ */
 const ownFaults = [
   ['member-removed', /has been permanently removed from the cluster|data-dir used by this member must be removed/],
   ['already-bootstrapped', /has already been bootstrapped/],
@@ -107,7 +115,10 @@ export type Fault = (typeof ownFaults | typeof systemFaults)[number][0] | 'unkno
 
 const anyOwnFault = new RegExp(ownFaults.map(([, pattern]) => pattern.source).join('|'));
 
-/** @param isLastLine True if etcd ends with this text, or can. An error of the system then explains a general one of etcd. */
+/**
+ * @param isLastLine True if etcd ends with this text, or can. An error of the system then explains a general one of
+ * etcd.
+ */
 export function faultIn(text: string, isLastLine: boolean): Fault | undefined {
   const first = (faults: readonly (readonly [Fault, RegExp])[]) =>
     faults.find(([, pattern]) => pattern.test(text))?.[0];

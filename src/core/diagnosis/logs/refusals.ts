@@ -1,8 +1,8 @@
 const gatewayCall = String.raw`/v3(?:alpha|beta)?/(?:kv|watch|lease|auth|cluster|maintenance)\b`;
 
 /**
- * Errors that the clients of a working etcd get. Its own log has few of them. Sources: etcd-io/etcd, api/v3rpc/rpctypes/error.go, and
- * grpc/grpc-go. The first match counts.
+ * Errors that the clients of a working etcd get. Its own log has few of them. Sources: etcd-io/etcd,
+ * api/v3rpc/rpctypes/error.go, and grpc/grpc-go. The first match counts.
  */
 const refusals = {
   tooManyOperations: /too many operations in txn request/,

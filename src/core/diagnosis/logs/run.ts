@@ -81,7 +81,10 @@ export interface Run {
   readonly program: string;
   /** False if the log begins later than the process. */
   readonly hasStart: boolean;
-  /** The times of its first and its last line, in milliseconds since 1970; 0 if unknown. If a probe saw it running, `to` is then. */
+  /**
+   * The times of its first and its last line, in milliseconds since 1970; 0 if unknown. If a probe saw it running, `to`
+   * is then.
+   */
   from: number;
   to: number;
   /** The day and time of syslog in its first line, by which runs without a year are ordered. */

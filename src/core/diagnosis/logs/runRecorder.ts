@@ -18,7 +18,12 @@ export interface NumberedLine {
 type Facts = Partial<Pick<Signal, 'peer' | 'reason' | 'detail'>> & { readonly took?: number };
 
 /** Limits for one run. */
-const [maxSignals, maxPeers, maxFlags, maxRoles, maxSpans, maxCosts] = [150, 30, 200, 200, 200, 100];
+const maxSignals = 150;
+const maxPeers = 30;
+const maxFlags = 200;
+const maxRoles = 200;
+const maxSpans = 200;
+const maxCosts = 100;
 
 /** Milliseconds. etcd logs requests from 100 ms, which every busy cluster has. */
 const minSlow = 500;
@@ -114,7 +119,8 @@ export class RunRecorder {
         );
         break;
       case 'readRetry':
-        [this.retryGap, this.retriedAt] = [this.retriedAt && at.time - this.retriedAt, at.time];
+        this.retryGap = this.retriedAt && at.time - this.retriedAt;
+        this.retriedAt = at.time;
         this.signal(kind, at);
         break;
       case 'readTimeout':
@@ -256,7 +262,8 @@ export class RunRecorder {
         }
         return;
       case 'configuration':
-        [run.voters, run.learners] = [idsIn(groups.voters), idsIn(groups.learners)];
+        run.voters = idsIn(groups.voters);
+        run.learners = idsIn(groups.learners);
         break;
       default:
         run.databaseBytes =
@@ -322,7 +329,9 @@ export class RunRecorder {
     }
   }
 
-  /** A read asks the leader again every 500 ms, whatever the disk or the network do (server/etcdserver/v3_server.go). */
+  /**
+   * A read asks the leader again every 500 ms, whatever the disk or the network do (server/etcdserver/v3_server.go).
+   */
   private readTimeout(at: NumberedLine): void {
     const gap = at.time - this.retriedAt < 100 ? this.retryGap : at.time - this.retriedAt;
     if (gap >= 3 * second && gap < 60 * second) {
@@ -365,10 +374,12 @@ export class RunRecorder {
     period.count++;
     period.to = Math.max(period.to, at.time);
     if (took > period.longest) {
-      [period.longest, period.worst] = [took, this.evidenceOf(at)];
+      period.longest = took;
+      period.worst = this.evidenceOf(at);
     }
     if (isSync && took > period.longestSync) {
-      [period.longestSync, period.worstSync] = [took, this.evidenceOf(at)];
+      period.longestSync = took;
+      period.worstSync = this.evidenceOf(at);
     }
   }
 
@@ -434,7 +445,10 @@ export class RunRecorder {
   }
 }
 
-/** The functions for each line are no closures: the build gives each closure its name at run time, which takes longer than a line. */
+/**
+ * The functions for each line are no closures: the build gives each closure its name at run time, which takes longer
+ * than a line.
+ */
 function peerIn(groups: Meaning['groups'], fields: string): string {
   const field = /"[a-z-]{0,30}(?:peer-id(?:-from)?|(?:remote|removed)-member-id|peer-server-name)":"([\da-f]{1,16})"/;
   return groups.peer ?? field.exec(fields)?.[1] ?? '';

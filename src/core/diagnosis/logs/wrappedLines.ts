@@ -3,14 +3,18 @@
 import { parseLogLine } from './logLine';
 
 /** Characters. */
-const [minWidth, maxWidth] = [50, 320];
+const minWidth = 50;
+const maxWidth = 320;
 const terminalWidths = [80, 100, 120, 132, 160, 200];
 
 /** The starts of lines that have no known format, but continue no other line either. */
 const ownStart =
   /^\s*(?:[$#>] |panic: |fatal error: |goroutine \d|[Ee]rror(?::| execution)|==>|\[[\w /-]{3,40}\] |\d{4}[-/]\d\d[-/]\d\d \d\d:|\S+@\S+[:$#]|```|\.\.\.$)/;
 
-/** Joins the lines that were wrapped at one width. Empty lines take the place of their parts, so that all keep their numbers. */
+/**
+ * Joins the lines that were wrapped at one width. Empty lines take the place of their parts, so that all keep their
+ * numbers.
+ */
 export function joinWrappedLines(text: string): string {
   const lines = text.split(/\r?\n/);
   const width = lines.reduce((longest, { length }) => Math.max(longest, length), 0);

@@ -49,7 +49,8 @@ function findFounding(member: Member): Evidence | undefined {
 /** The same for a member that was not asked. */
 export const startedEmptyByLog: Rule = ({ members }, earlier) =>
   members.flatMap(member => {
-    const [founding, older] = [findFounding(member), findOlderData(member)];
+    const founding = findFounding(member);
+    const older = findOlderData(member);
     return founding && older.length > 0 && !member.answer && !endOf(currentRun(member)) && !isExplained(earlier, member)
       ? [likely('started-empty', [member], [founding, ...older])]
       : [];

@@ -1,6 +1,7 @@
 /** Causes between members, or between a client and a member: TLS, certificates, names and firewalls. */
 
 import { isIP } from 'node:net';
+import { presentItems } from '../../base/collections';
 import { addressOf, hostOf } from '../../nodes/urlParts';
 import { type Cluster, currentRun, type Failure, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, second } from '../evidence';
@@ -141,7 +142,8 @@ export const schemeMismatch: Rule = (cluster, earlier) => {
   const all = handshakesOf(cluster, 'otherScheme');
   const ofPeers = all.filter(({ isBetweenPeers }) => isBetweenPeers);
   const changed = cluster.members.filter(member => {
-    const [own, listed] = [flagOf(member, 'listen-peer-urls') ?? '', listedUrlOf(member).url ?? ''];
+    const own = flagOf(member, 'listen-peer-urls') ?? '';
+    const listed = listedUrlOf(member).url ?? '';
     return (
       own.startsWith('https') !== listed.startsWith('https') &&
       [own, listed].every(url => url.startsWith('http')) &&
@@ -227,7 +229,7 @@ export const certificates: Rule = (cluster, earlier) => {
   );
   const hasCause = (member: Member | undefined, cause: CauseId) =>
     earlier.some(({ id, members: own }) => id === cause && own.includes(member as Member));
-  const found = [
+  const found = presentItems([
     ...certificateCause('cert-expired', expiries, expired, true, Number.isFinite(time) ? time : undefined),
     ...certificateCause(
       'cert-wrong-ca',
@@ -237,8 +239,8 @@ export const certificates: Rule = (cluster, earlier) => {
       isSuspected,
     ),
     ...certificateCause('cert-usage', misused, onlyForServers, isSuspected),
-    ...(early.length > 0 ? [likely('clock-skew', skewed, linesOf(early))] : []),
-  ];
+    early.length > 0 && likely('clock-skew', skewed, linesOf(early)),
+  ]);
   const unnamed = handshakesOf(cluster, 'missingName').filter(each => !hasCause(each.other, 'address-changed'));
   return [
     ...found,

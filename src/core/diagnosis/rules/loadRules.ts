@@ -1,4 +1,5 @@
 /** Causes with which a cluster runs, but refuses writes or is slow. */
+import { presentItems } from '../../base/collections';
 import { countOf, quantile } from '../../health/metrics/histogram';
 import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
@@ -37,7 +38,8 @@ export const alarms: Rule = cluster => {
       .map(({ name }) => factIn(name, alarm));
   const standing = (alarm: string, reason: string) => {
     const disarmed = latestOf(linesOf(['disarmed'], alarm));
-    // Since 3.6, etcd does not log that NOSPACE was disarmed. If that alarm outlasts a defragmentation, it refuses further writes.
+    // Since 3.6, etcd does not log that NOSPACE was disarmed. If that alarm outlasts a defragmentation, it refuses
+    // further writes.
     const cured = alarm === 'NOSPACE' ? latestOf(runs.map(run => lastOf(run, 'defragmented'))) : undefined;
     const refused = linesOf(['applyFailed'], reason).filter(line => isAfter(line, cured));
     const lines = [latestOf(linesOf(['alarm'], alarm)), latestOf(refused)];
@@ -51,12 +53,10 @@ export const alarms: Rule = cluster => {
   const metrics = members
     .flatMap(({ files }) => files.flatMap(file => file.metrics ?? []))
     .filter(({ databaseSize = 0, quota = defaultQuota }) => databaseSize >= quota && quota > 0);
-  return [
-    ...(corrupt.length > 0 ? [(isOnlyReported ? likely : certain)('data-inconsistent', [], corrupt)] : []),
-    ...(full.length + metrics.length > 0
-      ? [spaceCause(cluster, [...full, ...metrics.map(({ evidence }) => evidence)])]
-      : []),
-  ];
+  return presentItems([
+    corrupt.length > 0 && (isOnlyReported ? likely : certain)('data-inconsistent', [], corrupt),
+    full.length + metrics.length > 0 && spaceCause(cluster, [...full, ...metrics.map(({ evidence }) => evidence)]),
+  ]);
 };
 
 function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Finding {
@@ -64,11 +64,13 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
   const printed = files.flatMap(({ output }) => output?.databases ?? []);
   const uses = members.flatMap(member => {
     const run = currentRun(member);
-    const listed = member.files.flatMap(({ output, metrics, directory }) => [
-      ...(output?.files.filter(({ name }) => name === 'db').map(({ bytes }) => bytes) ?? []),
-      ...(metrics?.databaseSize ? [metrics.databaseSize] : []),
-      ...(typeof directory?.database === 'object' ? [directory.database.status.totalSize] : []),
-    ]);
+    const listed = member.files.flatMap(({ output, metrics, directory }) =>
+      presentItems([
+        ...(output?.files.filter(({ name }) => name === 'db').map(({ bytes }) => bytes) ?? []),
+        metrics?.databaseSize ? metrics.databaseSize : undefined,
+        typeof directory?.database === 'object' && directory.database.status.totalSize,
+      ]),
+    );
     // Since 3.6, the alarm is raised without a line, so the size at the start can be from before.
     const isAlarmLogged = raised !== undefined || /^3\.[45]\./.test(run?.version ?? '');
     const measured = isAlarmLogged ? lastOf(run, 'defragmented', 'opened', 'compacted') : lastOf(run, 'defragmented');
@@ -103,7 +105,10 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
     : certain('quota-exceeded', [], lines);
 }
 
-/** Returns the runs and the signals of the last hour of the logs. Slowness comes and goes, and is still the reason why somebody asks. */
+/**
+ * Returns the runs and the signals of the last hour of the logs. Slowness comes and goes, and is still the reason why
+ * somebody asks.
+ */
 function lastHour({ end }: Cluster, { runs }: Member, kind: SignalKind): readonly Signal[] {
   return runs.flatMap(run => signalsOf(run, kind)).filter(({ last }) => last.time === 0 || end - last.time < hour);
 }
@@ -114,7 +119,10 @@ function worstPeriod({ end }: Cluster, { runs }: Member, by: 'longest' | 'longes
   return periods.sort((a, b) => b[by] - a[by])[0];
 }
 
-/** Returns the lines that show that the whole process of a member stood still. A slow disk delays neither its timers nor its sockets. */
+/**
+ * Returns the lines that show that the whole process of a member stood still. A slow disk delays neither its timers nor
+ * its sockets.
+ */
 function pausesOf(cluster: Cluster, member: Member): readonly Evidence[] {
   const syncs = lastHour(cluster, member, 'slowSync');
   const timeouts = lastHour(cluster, member, 'peerFailed').filter(
@@ -127,7 +135,8 @@ function pausesOf(cluster: Cluster, member: Member): readonly Evidence[] {
   const atOnce = timeouts.filter(({ peer, last }) =>
     timeouts.some(other => other.peer !== peer && isNear(other.last, last)),
   );
-  // After an outage of the network, both sides time out at the same moment. A paused process notices only when it continues.
+  // After an outage of the network, both sides time out at the same moment. A paused process notices only when it
+  // continues.
   const isLate = ({ last }: Signal) =>
     ofOthers.length > 0 &&
     ofOthers.every(other => last.time - other.last.time > second && last.time - other.last.time < 60 * second);
@@ -235,7 +244,9 @@ export function slowMembers(cluster: Cluster): readonly { readonly member: Membe
     const signals = [...lastHour(cluster, member, 'slowRequest'), ...lastHour(cluster, member, 'lateHeartbeat')];
     const sum = (of: (signal: Signal) => number) => signals.reduce((all, signal) => all + of(signal), 0);
     const period = worstPeriod(cluster, member, 'longest');
-    const [line, count, total] = [period?.worst ?? signals[0]?.last, sum(each => each.count), sum(each => each.total)];
+    const line = period?.worst ?? signals[0]?.last;
+    const count = sum(each => each.count);
+    const total = sum(each => each.total);
     const lines = member.runs.reduce((all, run) => all + run.lines, 0);
     const isSlow =
       ((period?.count ?? 0) >= 3 && count >= 10 && total >= 10 * second && total / count >= 0.4 * second) ||

@@ -19,7 +19,10 @@ export function restoreOf(member: Member) {
     .at(-1);
 }
 
-/** Returns the peer URL of a member in the member list, with the line that has it. Its own list comes first: a restore writes that. */
+/**
+ * Returns the peer URL of a member in the member list, with the line that has it. Its own list comes first: a restore
+ * writes that.
+ */
 export function listedUrlOf(member: Member) {
   const run = member.runs.findLast(({ id, peerUrls }) => id !== undefined && peerUrls.has(id));
   const id = run?.id ?? '';
@@ -33,7 +36,9 @@ export const restoredWrongIdentity: Rule = ({ members, voters }) => {
     .filter(({ detail }) => /^(?:localhost|127\.0\.0\.1|\[::1\]):2380$/.test(detail));
   const isGrowing = (voters?.length ?? 0) > 1 || members.length > 1;
   const wrong = members.flatMap(member => {
-    const [own, listed, restore] = [ownPeerUrl(member), listedUrlOf(member), restoreOf(member)];
+    const own = ownPeerUrl(member);
+    const listed = listedUrlOf(member);
+    const restore = restoreOf(member);
     const { id } = currentRun(member) ?? {};
     const hasTwin = id !== undefined && members.some(other => other !== member && currentRun(other)?.id === id);
     const host = hostOf(own ?? flagOf(member, 'advertise-client-urls'));
@@ -150,7 +155,8 @@ function outsiders(cluster: Cluster): readonly Member[] {
 
 export const listedAddressDiffers: Rule = (cluster, earlier) =>
   cluster.members.flatMap((member): readonly Finding[] => {
-    const [own, { url, evidence }] = [ownPeerUrl(member), listedUrlOf(member)];
+    const own = ownPeerUrl(member);
+    const { url, evidence } = listedUrlOf(member);
     const failures = cluster.failures.filter(
       ({ to, signal }) => to === member && ['refused', 'noAnswer', 'noRoute'].includes(signal.reason ?? ''),
     );

@@ -21,8 +21,8 @@ export function listManifests({ files }: Member): readonly ReadFile[] {
 }
 
 /**
- * Returns the further files that define the Pod of a member. The kubelet runs one of them and logs nothing about it: with 1.34.3,
- * `etcd.yaml.bak` replaces `etcd.yaml` within 40 s.
+ * Returns the further files that define the Pod of a member. The kubelet runs one of them and logs nothing about it:
+ * with 1.34.3, `etcd.yaml.bak` replaces `etcd.yaml` within 40 s.
  */
 export function findManifestCopies(member: Member): readonly ReadFile[] {
   const [first, ...others] = listManifests(member);

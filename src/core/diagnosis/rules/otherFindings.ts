@@ -1,5 +1,6 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
+import { presentItems } from '../../base/collections';
 import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../clusterPicture';
 import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../evidence';
@@ -103,7 +104,9 @@ function findDownSymptom(cluster: Cluster, member: Member, hasCause: boolean): F
 /** Returns the symptom of a member that is not known to be down, but does not serve. */
 function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> | undefined {
   const { runStates, failures } = cluster;
-  const [run, ports, state] = [currentRun(member), listPorts(member), runStates.get(member)];
+  const run = currentRun(member);
+  const ports = listPorts(member);
+  const state = runStates.get(member);
   if (member.refusal?.isDefragmenting) {
     return certain('defragmenting', [member], [factIn(member.refusal.endpoint, 'etcd_disk_defrag_inflight 1')]);
   }
@@ -146,7 +149,10 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
     : undefined;
 }
 
-/** Returns the names of the members that a process has asked for votes, and that have not answered since it had a leader. */
+/**
+ * Returns the names of the members that a process has asked for votes, and that have not answered since it had a
+ * leader.
+ */
 function findSilentVoters(cluster: Cluster, run: Run | undefined): readonly string[] {
   return signalsOf(run, 'voteRequest')
     .filter(({ peer }) => run && !isAfter(lastAbout(run, peer, 'voteResponse'), lastOf(run, 'elected')))
@@ -188,20 +194,18 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
     const gateway = signalsOf(run, 'rejected').find(
       ({ reason }) => reason === 'wrongUsage' && !causes.some(({ id }) => id === 'cert-usage'),
     );
-    return [
+    return presentItems([
       ...signalsOf(run, 'flagsIgnored').map(({ last }) => certain('flags-ignored', [member], [last])),
-      ...(flagOf(member, 'enable-grpc-gateway') === 'false' ? [certain('gateway-off', [member], [])] : []),
-      ...(gateway ? [likely('gateway-refused', [member], [gateway.last])] : []),
-      ...(past && isFine && !endOf(run) ? [certain('earlier-fault', [member], [past], { time: past.time })] : []),
-      ...(skip ? [certain('release-skipped', [member], [skip.last])] : []),
-      ...(isDefault ? [certain('default-peer-url', [member], [listed.evidence])] : []),
-      ...(isRetired(cluster, member)
-        ? [certain('removed-and-stopped', [member], [endOf(run)], { time: endOf(run)?.time })]
-        : []),
-    ];
+      flagOf(member, 'enable-grpc-gateway') === 'false' && certain('gateway-off', [member], []),
+      gateway && likely('gateway-refused', [member], [gateway.last]),
+      past && isFine && !endOf(run) && certain('earlier-fault', [member], [past], { time: past.time }),
+      skip && certain('release-skipped', [member], [skip.last]),
+      isDefault && certain('default-peer-url', [member], [listed.evidence]),
+      isRetired(cluster, member) && certain('removed-and-stopped', [member], [endOf(run)], { time: endOf(run)?.time }),
+    ]);
   });
   const time = Math.min(...expiring.map(({ certificate }) => Date.parse(certificate.validTo)));
   const owners = expiring.flatMap(({ member }) => member ?? []);
   const lines = expiring.map(({ evidence }) => evidence);
-  return [...ofMembers, ...(expiring.length > 0 ? [certain('cert-expires-soon', owners, lines, { time })] : [])];
+  return presentItems([...ofMembers, expiring.length > 0 && certain('cert-expires-soon', owners, lines, { time })]);
 };

@@ -1,4 +1,7 @@
-/** The order of evidence: what members answer now, then files, then logs. A weaker source never overrules a stronger one. */
+/**
+ * The order of evidence: what members answer now, then files, then logs. A weaker source never overrules a stronger
+ * one.
+ */
 
 import type { NodeProfile } from '../../nodes/nodeProfile';
 import type { Cluster } from '../clusterPicture';
@@ -52,7 +55,10 @@ function isFromProbedNode({ members }: Cluster, text: string): boolean {
   return /127\.0\.0\.1|\[::1\]/.test(text) || addresses.some(isCaller);
 }
 
-/** Returns true if a log says that data is corrupted, but other data has taken its place, and etcd has not been started with that. */
+/**
+ * Returns true if a log says that data is corrupted, but other data has taken its place, and etcd has not been started
+ * with that.
+ */
 function isAboutFormerData({ id, members, evidence }: Finding): boolean {
   const loggedAt = Math.max(0, ...evidence.map(({ time }) => time));
   const isReplaced = ({ node, runs }: Member) =>

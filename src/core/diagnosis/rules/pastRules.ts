@@ -1,5 +1,6 @@
 /** Trouble that has ended. Bundles are often collected long after it. */
 
+import { presentItems } from '../../base/collections';
 import type { Cluster } from '../clusterPicture';
 import { second } from '../evidence';
 import { certain, type Finding, type RemarkId } from '../finding';
@@ -55,11 +56,9 @@ function findOutages(member: Member, run: Run): readonly Finding<RemarkId>[] {
   });
   const unreached = signalsOf(run, 'peerFailed').filter(({ count }) => count >= minPeerFailures);
   const alarms = signalsOf(run, 'alarm', 'overQuota');
-  return [
-    ...(leaderless.length > 0
-      ? [certain('past-no-leader', [member], [lastOf(run, 'noLeader')], { periods: leaderless })]
-      : []),
+  return presentItems([
+    leaderless.length > 0 && certain('past-no-leader', [member], [lastOf(run, 'noLeader')], { periods: leaderless }),
     ...unreached.map(signal => certain('past-peer-errors', [member], [signal.last], { periods: [spanOf(signal)] })),
     ...alarms.map(signal => certain('past-alarm', [], [signal.last], { periods: [spanOf(signal)] })),
-  ];
+  ]);
 }

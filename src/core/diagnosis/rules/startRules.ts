@@ -1,5 +1,6 @@
 /** Causes that keep one member from starting, or that end it. */
 
+import { presentItems } from '../../base/collections';
 import { refusedFlags } from '../../operations/etcdUpgrade/etcdFlags';
 import { type Cluster, currentRun, isAlone } from '../clusterPicture';
 import { type Evidence, factIn, minute } from '../evidence';
@@ -180,7 +181,10 @@ const directoryCauses: Readonly<Record<DirectoryProblem, CauseId>> = {
   logEndsEarly: 'raft-log-lost',
 };
 
-/** Returns a file whose database says that the member of a data directory was removed. A member that was stopped before does not know. */
+/**
+ * Returns a file whose database says that the member of a data directory was removed. A member that was stopped before
+ * does not know.
+ */
 export function witnessOfRemoval(files: readonly ReadFile[], { log }: DataDirectory): ReadFile | undefined {
   return files.find(
     ({ directory }) =>
@@ -243,7 +247,7 @@ export const stoppedFromOutside: Rule = (cluster, earlier) =>
       member,
       (run, isLast) => lastOf(run, 'killed') !== undefined || (!isLast && run.hasStart && !endOf(run)),
     );
-    const lines = [...kills.flatMap(run => lastOf(run, 'killed') ?? []).slice(-3), ...(memory ? [memory] : [])];
+    const lines = presentItems([...kills.flatMap(run => lastOf(run, 'killed') ?? []).slice(-3), memory]);
     if (kills.length > 0 || (memory && cluster.runStates.get(member) !== 'serving')) {
       const starts = kills.slice(-3).map(run => lastOf(run, 'ready', 'starting'));
       const details = memory && { subject: 'memory' };

@@ -40,7 +40,10 @@ export const differentData: Rule = cluster => {
   return alarmed.length > 0 ? [certain(isEqual ? 'corrupt-alarm-left' : 'data-inconsistent', [], alarmed)] : [];
 };
 
-/** Returns the nodes with the CA of the cluster, and those with a different one; undefined if they agree, or if neither side is larger. */
+/**
+ * Returns the nodes with the CA of the cluster, and those with a different one; undefined if they agree, or if neither
+ * side is larger.
+ */
 export function compareAuthorities(members: readonly Member[]) {
   const found = members.flatMap(member => {
     const authority = member.node?.certificates.find(({ role }) => role === 'ca');

@@ -1,5 +1,6 @@
 /** Settings of the static Pods that do not fit together, and what the runtime knows about the process. */
 
+import { presentItems } from '../../base/collections';
 import { addressOf } from '../../nodes/urlParts';
 import { maxPause } from '../currentLines';
 import { type Evidence, factIn } from '../evidence';
@@ -22,24 +23,20 @@ export const podMismatch: Rule = ({ members }, earlier) =>
     const isListening = (port: number) =>
       listeners.some(({ value }) => !isLiteral(value) || `${value},`.includes(`:${port},`));
     const port = listProbePorts(manifest).find(each => listeners.length > 0 && !isListening(each));
-    return [
-      ...(directory && !mount
-        ? [certain('data-dir-not-mounted', [member], [directory.evidence], { subject: directory.value })]
-        : []),
-      ...(mount?.isReadOnly
-        ? [certain('data-dir-read-only', [member], [factIn(name, `${mount.folder} readOnly: true`)])]
-        : []),
-      ...(port
-        ? [
-            certain(
-              'probe-port-differs',
-              [member],
-              listeners.map(({ evidence }) => evidence),
-              { subject: String(port) },
-            ),
-          ]
-        : []),
-    ];
+    return presentItems([
+      directory &&
+        !mount &&
+        certain('data-dir-not-mounted', [member], [directory.evidence], { subject: directory.value }),
+      mount?.isReadOnly && certain('data-dir-read-only', [member], [factIn(name, `${mount.folder} readOnly: true`)]),
+      port
+        ? certain(
+            'probe-port-differs',
+            [member],
+            listeners.map(({ evidence }) => evidence),
+            { subject: String(port) },
+          )
+        : undefined,
+    ]);
   });
 
 export const apiServerMismatch: Rule = ({ members, reports, pastReports }, earlier) =>
