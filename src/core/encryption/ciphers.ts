@@ -73,8 +73,8 @@ export function sealAesGcm(secret: Uint8Array, plaintext: Uint8Array, etcdKey: U
 }
 
 /**
- * Decrypts AES-GCM with a separate key for each value, derived from a seed and the first bytes of the value: kms v2 with a
- * seed (k8s.io/apiserver, encrypt/aes/aes_extended_nonce.go).
+ * Decrypts AES-GCM with a separate key for each value, derived from a seed and the first bytes of the value: kms v2
+ * with a seed (k8s.io/apiserver, encrypt/aes/aes_extended_nonce.go).
  */
 export function openExtendedNonceGcm(seed: Uint8Array, body: Uint8Array, etcdKey: Uint8Array): OpenResult {
   return body.length < infoLength
@@ -88,8 +88,8 @@ export function sealExtendedNonceGcm(seed: Uint8Array, plaintext: Uint8Array, et
 }
 
 /**
- * HKDF-Expand with SHA-256 (RFC 5869, 2.3). The first block has the required 32 bytes. Node's hkdf cannot be used because
- * it also runs the extract step.
+ * HKDF-Expand with SHA-256 (RFC 5869, 2.3). The first block has the required 32 bytes. Node's hkdf cannot be used
+ * because it also runs the extract step.
  */
 function expand(seed: Uint8Array, info: Uint8Array): Uint8Array {
   return createHmac('sha256', seed).update(info).update(Uint8Array.of(1)).digest();
@@ -107,12 +107,17 @@ function cbcName(secret: Uint8Array): string {
   return cbcNames[secret.length as keyof typeof cbcNames];
 }
 
-/** Returns a Uint8Array of the same memory instead of a Buffer, whose `slice` does not copy, and which @noble/ciphers does not accept. */
+/**
+ * Returns a Uint8Array of the same memory instead of a Buffer, whose `slice` does not copy, and which @noble/ciphers
+ * does not accept.
+ */
 function viewOf(bytes: Uint8Array, length = bytes.length): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, length);
 }
 
-/** Decrypts a nonce and a box: XSalsa20-Poly1305 with the tag first, as in NaCl (golang.org/x/crypto/nacl/secretbox). */
+/**
+ * Decrypts a nonce and a box: XSalsa20-Poly1305 with the tag first, as in NaCl (golang.org/x/crypto/nacl/secretbox).
+ */
 export function openSecretbox(secret: Uint8Array, body: Uint8Array): OpenResult {
   if (body.length < secretboxNonceLength + secretboxTagLength) {
     return { failure: 'badLength' };

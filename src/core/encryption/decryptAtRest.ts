@@ -49,11 +49,12 @@ export interface DecryptedValue {
 }
 
 /**
- * Decrypts a value with the keys of a configuration. Tries the keys for the value's own resource first, in the API server's
- * order. If none of them has the name in the value, tries those of all other entries, which the API server would not.
+ * Decrypts a value with the keys of a configuration. Tries the keys for the value's own resource first, in the API
+ * server's order. If none of them has the name in the value, tries those of all other entries, which the API server
+ * would not.
  *
- * @param key the full etcd key. AES-GCM and kms authenticate it, so a value that was copied to a different key cannot be
- * decrypted.
+ * @param key the full etcd key. AES-GCM and kms authenticate it, so a value that was copied to a different key cannot
+ * be decrypted.
  * @throws EtcdscopeError, with facts `provider`, `version` and `keyName`:
  *   `encryption.malformed` with `reason` (the code of an envelope's problem) and `offset`;
  *   `encryption.unknownProvider`;
@@ -143,7 +144,10 @@ interface Opened {
   readonly tried: number;
 }
 
-/** Returns the result of the first candidate that decrypts the value, or else the first failure. Undefined without candidates. */
+/**
+ * Returns the result of the first candidate that decrypts the value, or else the first failure. Undefined without
+ * candidates.
+ */
 async function openWith(
   candidates: readonly Candidate[],
   key: Uint8Array,

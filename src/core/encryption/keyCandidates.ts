@@ -44,14 +44,19 @@ export interface ResourceKeys {
   readonly writesPlain: boolean;
 }
 
-/** The maximum number of resources per configuration whose keys are cached, because values are usually decrypted in bulk. */
+/**
+ * The maximum number of resources per configuration whose keys are cached, because values are usually decrypted in
+ * bulk.
+ */
 const maxKept = 256;
 const kept = new WeakMap<EncryptionConfiguration, Map<string, ResourceKeys>>();
 
 /** For a key that belongs to no API server. */
 const noResource: GroupResource = { resource: '', group: '' };
 
-/** Returns the keys of a resource. A resource that the configuration does not cover is read and written as plaintext. */
+/**
+ * Returns the keys of a resource. A resource that the configuration does not cover is read and written as plaintext.
+ */
 export function keysOfResource(configuration: EncryptionConfiguration, resource = noResource): ResourceKeys {
   const name = groupResourceText(resource);
   const known = getOrCreate(kept, configuration, () => new Map());
@@ -94,7 +99,10 @@ export function candidatesFor(candidates: readonly Candidate[], value: Uint8Arra
   return candidates.filter(({ prefix }) => hasAt(value, 0, value.length, prefix));
 }
 
-/** Returns true if a provider of a key's own resource takes its stored value: one with its label, or `identity` for plaintext. */
+/**
+ * Returns true if a provider of a key's own resource takes its stored value: one with its label, or `identity` for
+ * plaintext.
+ */
 export type ProviderCheck = (key: Uint8Array, value: Uint8Array) => boolean;
 
 /** Returns the key or plugin of a candidate, which is the same object for all resources of its entry. */

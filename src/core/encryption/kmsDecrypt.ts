@@ -21,7 +21,9 @@ export interface KmsDecryptRequest {
  */
 export type KmsDecrypt = (request: KmsDecryptRequest) => Promise<Uint8Array>;
 
-/** Asks a KMS v2 plugin for the ID of its current key (`StatusResponse.key_id`). Throws if the plugin does not respond. */
+/**
+ * Asks a KMS v2 plugin for the ID of its current key (`StatusResponse.key_id`). Throws if the plugin does not respond.
+ */
 export type KmsKeyId = (plugin: KmsProvider, options?: { readonly signal?: AbortSignal }) => Promise<string>;
 
 /** The body of a value that is encrypted with a plugin's key. */
@@ -36,8 +38,8 @@ export interface KmsBody {
 /**
  * Decrypts a value through a KMS plugin.
  *
- * @throws EtcdscopeError `encryption.malformed` for a body that the API server would reject; `encryption.kmsFailed` if the
- * plugin does not respond or returns an unsuitable key; `cancelled`.
+ * @throws EtcdscopeError `encryption.malformed` for a body that the API server would reject; `encryption.kmsFailed` if
+ * the plugin does not respond or returns an unsuitable key; `cancelled`.
  */
 export function openKms(body: KmsBody, kmsDecrypt: KmsDecrypt, signal?: AbortSignal): Promise<OpenResult> {
   return body.provider.version === 'v1' ? openFirst(body, kmsDecrypt, signal) : openSecond(body, kmsDecrypt, signal);

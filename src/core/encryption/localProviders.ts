@@ -31,7 +31,9 @@ export interface LocalProviderFacts {
   readonly maxWrites?: number;
   /** What the audit reports of objects that are encrypted with it. */
   readonly weakness?: 'aescbcUnauthenticated' | 'aesgcmRotation';
-  /** The parts of a value after its names, in order, with their lengths in bytes. The ciphertext has no fixed length. */
+  /**
+   * The parts of a value after its names, in order, with their lengths in bytes. The ciphertext has no fixed length.
+   */
   readonly layout: readonly (readonly [name: EnvelopePartName, length?: number])[];
   /** Bytes. The ciphertext has at least one block, and only whole ones. Absent for a stream cipher. */
   readonly blockLength?: number;
@@ -41,8 +43,8 @@ export interface LocalProviderFacts {
 }
 
 /**
- * All that differs between these providers, the recommended one first. To support another one, add it here; the providers
- * `identity` and `kms` have no keys in the configuration.
+ * All that differs between these providers, the recommended one first. To support another one, add it here; the
+ * providers `identity` and `kms` have no keys in the configuration.
  *
  * Layouts: k8s.io/apiserver, pkg/storage/value/encrypt. Advice: the table of providers on Kubernetes' page "Encrypting
  * Confidential Data at Rest".

@@ -37,9 +37,9 @@ export interface SealOptions {
 }
 
 /**
- * Encrypts a value like the API server would, as {@link encryptAtRest} does, but also with the key of a KMS v2 plugin. In
- * that case, the plugin encrypts a new random seed, and the value is encrypted with a key derived from that seed, like API
- * servers do since 1.29 (k8s.io/apiserver, encrypt/envelope/kmsv2/envelope.go).
+ * Encrypts a value like the API server would, as {@link encryptAtRest} does, but also with the key of a KMS v2 plugin.
+ * In that case, the plugin encrypts a new random seed, and the value is encrypted with a key derived from that seed,
+ * like API servers do since 1.29 (k8s.io/apiserver, encrypt/envelope/kmsv2/envelope.go).
  *
  * @throws EtcdscopeError `encryption.kmsRequired` if the first provider is a plugin that cannot be called;
  * `encryption.kmsFailed` if it does not respond, or its response is one that an API server would reject; `cancelled`.
@@ -93,8 +93,8 @@ export interface EncryptedValue {
  *
  * @param key the full etcd key to which the value is written. AES-GCM authenticates it.
  * @param resource derived from the key by default.
- * @throws EtcdscopeError `encryption.kmsRequired` if the first provider is a plugin, because only the plugin can provide a
- * key.
+ * @throws EtcdscopeError `encryption.kmsRequired` if the first provider is a plugin, because only the plugin can
+ * provide a key.
  */
 export function encryptAtRest(
   key: Uint8Array,

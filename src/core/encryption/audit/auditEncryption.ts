@@ -47,11 +47,14 @@ export interface AuditOptions {
   /** How many values to decrypt, to prove that the keys of the configuration are correct: `sample` by default. */
   readonly verify?: Verification;
   /**
-   * Asks a KMS plugin of the configuration to decrypt. Without it, values that are encrypted with a plugin's key are not
-   * verified.
+   * Asks a KMS plugin of the configuration to decrypt. Without it, values that are encrypted with a plugin's key are
+   * not verified.
    */
   readonly kmsDecrypt?: KmsDecrypt;
-  /** Asks a KMS plugin of the configuration for its current key ID. Without it, values under earlier keys are not detected. */
+  /**
+   * Asks a KMS plugin of the configuration for its current key ID. Without it, values under earlier keys are not
+   * detected.
+   */
   readonly kmsKeyId?: KmsKeyId;
   /** The revision to audit; the current one by default. */
   readonly revision?: bigint;
@@ -66,20 +69,24 @@ export interface AuditOptions {
   /** Where the API servers of the store keep their objects; by default below the usual prefixes. */
   readonly registries?: Registries | Registries['found'];
   /**
-   * Set if the reader is a snapshot that was saved for this audit: what it says about older revisions is then also true for the
-   * cluster.
+   * Set if the reader is a snapshot that was saved for this audit: what it says about older revisions is then also true
+   * for the cluster.
    */
   readonly isFreshCopy?: boolean;
   /** A copy of the folder `member/wal` of a member, to search for plaintext. */
   readonly logFolder?: string;
-  /** Whether to search older revisions for plaintext too, which reads all writes since the last compaction; true by default. */
+  /**
+   * Whether to search older revisions for plaintext too, which reads all writes since the last compaction; true by
+   * default.
+   */
   readonly includesOlderRevisions?: boolean;
 }
 
 const maxResources = 2000;
 
 /**
- * Audits how the values below some prefixes are encrypted: counts them by resource, provider and key, and derives findings.
+ * Audits how the values below some prefixes are encrypted: counts them by resource, provider and key, and derives
+ * findings.
  *
  * Reads pages of about 2 MiB at one revision (see {@link walkValues}). Memory is bounded,
  * regardless of the keys' contents. The report contains keys, names and counts, never a value.
@@ -188,7 +195,8 @@ function reportOf(
   const { tallies, configuration, policy, earlier, logged, isIncomplete } = audited;
   const findings = findingsOf(audited);
   const sum = (count: (tally: ResourceTally) => number) => tallies.reduce((total, tally) => total + count(tally), 0);
-  const [total, plaintext] = [sum(tally => tally.total), sum(tally => tally.plaintext)];
+  const total = sum(tally => tally.total);
+  const plaintext = sum(tally => tally.plaintext);
   const ofClasses = (name: 'stale' | 'unreadable') =>
     sum(tally => tally.tallies().reduce((count, each) => count + each[name], 0));
   const unreadable = ofClasses('unreadable');

@@ -14,11 +14,14 @@ export interface PolicyRule {
   /** Objects that are plaintext, invalid, or encrypted with a different provider. */
   readonly violations: number;
   /**
-   * Objects that are labeled with a permitted provider, but cannot be decrypted with the configuration or the KMS plugin of the audit. If the
-   * API servers use a different one, these objects are intact.
+   * Objects that are labeled with a permitted provider, but cannot be decrypted with the configuration or the KMS
+   * plugin of the audit. If the API servers use a different one, these objects are intact.
    */
   readonly unproven: number;
-  /** Whether all objects of the resource were audited, as far as keys can prove it. False for a resource that does not exist. */
+  /**
+   * Whether all objects of the resource were audited, as far as keys can prove it. False for a resource that does not
+   * exist.
+   */
   readonly isComplete: boolean;
   /** False for a name such as `deployments` instead of `deployments.apps`. */
   readonly isKnown: boolean;
@@ -36,8 +39,8 @@ export interface PolicyResult {
 export const others = '*';
 
 /**
- * `plaintext` if the value is not encrypted, `corrupted` if it is not a valid object, otherwise the provider's name in the
- * value: `aescbc`, `kms`, …; empty if the name is unreadable.
+ * `plaintext` if the value is not encrypted, `corrupted` if it is not a valid object, otherwise the provider's name in
+ * the value: `aescbc`, `kms`, …; empty if the name is unreadable.
  */
 export type AtRestProvider = string;
 
@@ -63,12 +66,16 @@ export type UnreadableReason =
   | 'noIdentity';
 
 /**
- * What shows that an object is unreadable: the value itself, the EncryptionConfiguration that was chosen for the audit, or the KMS plugin
- * that was asked. If the API servers use a different configuration or plugin, the object can be intact.
+ * What shows that an object is unreadable: the value itself, the EncryptionConfiguration that was chosen for the audit,
+ * or the KMS plugin that was asked. If the API servers use a different configuration or plugin, the object can be
+ * intact.
  */
 export type UnreadableEvidence = 'value' | 'configuration' | 'plugin';
 
-/** The evidence of each reason, the most urgent first. Texts depend on it: no other evidence than the value permits advice to replace it. */
+/**
+ * The evidence of each reason, the most urgent first. Texts depend on it: no other evidence than the value permits
+ * advice to replace it.
+ */
 export const unreadableEvidence: Readonly<Record<UnreadableReason, UnreadableEvidence>> = {
   notEncrypted: 'value',
   corrupted: 'value',
@@ -101,7 +108,10 @@ export interface AuditedObject {
    * also true for earlier keys of the plugin, if the plugin was asked. Only with a configuration.
    */
   readonly isStale?: boolean;
-  /** Why the API server cannot read the object. Without a configuration, only problems that are detectable without a key. */
+  /**
+   * Why the API server cannot read the object. Without a configuration, only problems that are detectable without a
+   * key.
+   */
   readonly unreadable?: UnreadableReason;
 }
 
@@ -113,8 +123,8 @@ export interface ProviderCount {
   /** Size of all values. */
   readonly bytes: number;
   /**
-   * Only with a configuration, like the two fields below. For plaintext: objects that would be encrypted with their next
-   * write.
+   * Only with a configuration, like the two fields below. For plaintext: objects that would be encrypted with their
+   * next write.
    */
   readonly stale?: number;
   /** Stale objects that are encrypted and readable: they only have to be rewritten. */
@@ -123,7 +133,9 @@ export interface ProviderCount {
   readonly unreadable?: number;
   /** Unreadable values that are invalid themselves, whatever the configuration is. Absent if there are none. */
   readonly invalid?: number;
-  /** Values that were decrypted to prove that the configuration's key is correct. Only if the configuration has the key. */
+  /**
+   * Values that were decrypted to prove that the configuration's key is correct. Only if the configuration has the key.
+   */
   readonly verified?: number;
   /** Only for KMS v2: counts by the plugin's key ID, highest count first. */
   readonly keyIds?: readonly { readonly keyId: string; readonly count: number; readonly newestModRevision: bigint }[];
@@ -158,8 +170,8 @@ export interface ResourceAudit {
   readonly namespaces: readonly NamespaceCount[];
   readonly secretTypes?: readonly SecretTypeCount[];
   /**
-   * The entry of the configuration that covers the resource, such as `secrets` or `*.*`. Absent if none does, or without a
-   * configuration.
+   * The entry of the configuration that covers the resource, such as `secrets` or `*.*`. Absent if none does, or
+   * without a configuration.
    */
   readonly coveredBy?: string;
 }
@@ -273,8 +285,8 @@ export interface AuditReport {
   /** The revision at which the values were read. */
   readonly revision: bigint;
   /**
-   * How often the revision was compacted during the audit, which then continued at the current revision. 0 means that the
-   * report describes a single revision.
+   * How often the revision was compacted during the audit, which then continued at the current revision. 0 means that
+   * the report describes a single revision.
    */
   readonly moves: number;
   /** Set if the source is an incomplete file, so that objects can be missing. */
@@ -305,7 +317,10 @@ export interface AuditScope {
   readonly isComplete: boolean;
 }
 
-/** Resources of the core group whose keys do not contain their name (k8s.io/kubernetes, default_storage_factory_builder.go). */
+/**
+ * Resources of the core group whose keys do not contain their name (k8s.io/kubernetes,
+ * default_storage_factory_builder.go).
+ */
 const otherDirectories: readonly string[] = ['replicationcontrollers', 'endpoints', 'services', 'nodes'];
 
 /**
@@ -318,8 +333,9 @@ export function registryOf(key: Uint8Array, registries = registryPrefixes): stri
 }
 
 /**
- * Returns true if every object that the configuration calls `text` was read, as far as keys can prove it. For wildcards,
- * and for resources whose directory does not follow from their name, that requires reading the whole registry.
+ * Returns true if every object that the configuration calls `text` was read, as far as keys can prove it. For
+ * wildcards, and for resources whose directory does not follow from their name, that requires reading the whole
+ * registry.
  */
 export function wasReadWhole(text: string, { prefixes, registries, isComplete }: AuditScope): boolean {
   const { resource, group } = groupResourceFrom(text);

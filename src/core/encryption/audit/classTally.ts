@@ -55,7 +55,9 @@ export class ClassTally {
   private tried = 0;
   private failed = 0;
 
-  /** @param currentKeyId The ID of the key with which the plugin of these values currently encrypts, if it reported one. */
+  /**
+   * @param currentKeyId The ID of the key with which the plugin of these values currently encrypts, if it reported one.
+   */
   constructor(
     readonly names: { readonly provider: string; readonly version?: string; readonly keyName?: string },
     example: Uint8Array,

@@ -22,9 +22,9 @@ interface ResourceRange {
 }
 
 /**
- * Counts plaintext that etcd still contains although the object has since been encrypted or deleted. `etcdctl get --rev`
- * prints it, and anyone with access to the database file can read it. Covers only resources that are at least partly
- * encrypted now. For others, the current objects already show the problem.
+ * Counts plaintext that etcd still contains although the object has since been encrypted or deleted.
+ * `etcdctl get --rev` prints it, and anyone with access to the database file can read it. Covers only resources that
+ * are at least partly encrypted now. For others, the current objects already show the problem.
  *
  * @returns undefined if there is nothing to check; a `problem` if the check was not possible.
  * @throws EtcdscopeError `cancelled`.

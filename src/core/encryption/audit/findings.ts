@@ -52,8 +52,8 @@ const wantedBits = 256;
 const gravity: Readonly<Record<AuditSeverity, number>> = { critical: 0, warning: 1, notice: 2 };
 
 /**
- * Returns the findings, highest severity first. Within a severity, the most urgent ones are first: one unreadable object
- * makes every rewrite of its resource fail, and rewriting with the wrong configuration stores plaintext again.
+ * Returns the findings, highest severity first. Within a severity, the most urgent ones are first: one unreadable
+ * object makes every rewrite of its resource fail, and rewriting with the wrong configuration stores plaintext again.
  */
 export function findingsOf(audited: Audited): readonly AuditFinding[] {
   const questions = [

@@ -31,8 +31,8 @@ const refusalReasons: ReadonlySet<unknown> = new Set(['answer', 'badKeyLength'])
 /** The number of refusals after which a plugin is not called again. */
 const maxRefusals = 20;
 /**
- * The number of refusals of one data key after which all values that need it count as refused. A single refusal can be due
- * to a rate limit.
+ * The number of refusals of one data key after which all values that need it count as refused. A single refusal can be
+ * due to a rate limit.
  */
 const refusalsForAll = 3;
 
@@ -133,8 +133,8 @@ function countOf(counts: ReadonlyMap<string, number>, name: string): number {
 }
 
 /**
- * Returns the plugin's key ID and the encrypted data key. Since Kubernetes 1.29, an API server uses one data key for all
- * its writes.
+ * Returns the plugin's key ID and the encrypted data key. Since Kubernetes 1.29, an API server uses one data key for
+ * all its writes.
  */
 function dataKeyOf({ name, version, prefix }: KmsCandidate, value: Uint8Array): { keyId: string; source: string } {
   if (version === 'v1') {
@@ -149,8 +149,8 @@ function dataKeyOf({ name, version, prefix }: KmsCandidate, value: Uint8Array): 
 }
 
 /**
- * Returns the IDs of the keys with which the configuration's KMS v2 plugins currently encrypt, by plugin name. Plugins that
- * do not respond are omitted, so the age of their values is unknown.
+ * Returns the IDs of the keys with which the configuration's KMS v2 plugins currently encrypt, by plugin name. Plugins
+ * that do not respond are omitted, so the age of their values is unknown.
  * @throws EtcdscopeError `cancelled`.
  */
 export async function currentKeyIds(

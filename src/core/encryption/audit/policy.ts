@@ -10,9 +10,9 @@ import {
 } from './auditReport';
 
 /**
- * Which resources must be encrypted at rest, and with which providers. Resources are named as in an EncryptionConfiguration:
- * `secrets`, `*.apps`, `*.*`; the most specific name applies. Providers are named as in stored values: `secretbox`, `kms v2`. An empty
- * list permits all of them.
+ * Which resources must be encrypted at rest, and with which providers. Resources are named as in an
+ * EncryptionConfiguration: `secrets`, `*.apps`, `*.*`; the most specific name applies. Providers are named as in stored
+ * values: `secretbox`, `kms v2`. An empty list permits all of them.
  */
 export type EncryptionPolicy = Readonly<Record<string, readonly string[]>>;
 
@@ -63,7 +63,10 @@ function isPermitted({ provider, version }: ProviderCount, providers: readonly s
   );
 }
 
-/** Returns the name of the rule that applies to a resource, in the order in which API servers search an EncryptionConfiguration. */
+/**
+ * Returns the name of the rule that applies to a resource, in the order in which API servers search an
+ * EncryptionConfiguration.
+ */
 export function policyRuleFor(resource: string, policy: EncryptionPolicy): string | undefined {
   const wildcards = internalRecords.has(resource) ? [] : [`*.${groupResourceFrom(resource).group}`, '*.*'];
   return [resource, ...wildcards].find(name => Object.hasOwn(policy, name));

@@ -62,8 +62,8 @@ export class ResourceTally {
   readonly directories: Uint8Array[] = [];
   private readonly classes = new Map<string, ClassTally>();
   /**
-   * The number of classes whose key is not in the configuration. It is limited because anyone who writes values can choose
-   * the names in them.
+   * The number of classes whose key is not in the configuration. It is limited because anyone who writes values can
+   * choose the names in them.
    */
   private foreignClasses = 0;
   readonly examples = new Map<ExampleKind, AuditedObject[]>();
@@ -184,8 +184,9 @@ export class ResourceTally {
   }
 
   /**
-   * Returns the provider of an unencrypted value. Data that cannot be decoded as an object counts as corrupted, not as plaintext. API
-   * servers also read what they do not write, such as JSON with spaces, and other programs can have keys below their prefixes.
+   * Returns the provider of an unencrypted value. Data that cannot be decoded as an object counts as corrupted, not as
+   * plaintext. API servers also read what they do not write, such as JSON with spaces, and other programs can have keys
+   * below their prefixes.
    */
   private providerOfBare(value: Uint8Array): AtRestProvider {
     const isSound =
@@ -279,7 +280,10 @@ interface Seen {
   readonly secretType: string | undefined;
 }
 
-/** Returns the `type` of a Secret from its plaintext value. The etcd key is not needed, because the value contains its kind. */
+/**
+ * Returns the `type` of a Secret from its plaintext value. The etcd key is not needed, because the value contains its
+ * kind.
+ */
 function secretTypeOf(value: Uint8Array): string | undefined {
   return textAt(decodeValue(emptyBytes, value).object, 'type')?.slice(0, maxTypeCharacters);
 }

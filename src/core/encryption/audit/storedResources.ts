@@ -30,7 +30,9 @@ export interface StoredResources {
   readonly isComplete: boolean;
 }
 
-/** The maximum number of resources and API groups per level. A cluster has about 100, plus those of custom resources. */
+/**
+ * The maximum number of resources and API groups per level. A cluster has about 100, plus those of custom resources.
+ */
 const maxChildren = 2000;
 /** The maximum number of API groups of custom resources whose directories are listed, one level each. */
 const maxGroups = 200;
@@ -48,7 +50,9 @@ export async function findResources(reader: KeyspaceReader, registries: Registri
   for (const registry of registries.found) {
     const { children, next } = await listLevel(reader, bytesFromText(`${registry}/`), { limit: maxChildren });
     isComplete &&= next === undefined;
-    used.push(...(children.length > 0 ? [registry] : []));
+    if (children.length > 0) {
+      used.push(registry);
+    }
     const resourcesIn = async ({ key, count }: LevelChild) => {
       const resource = resourceOf(key, count, registry);
       if (resource) {

@@ -1,6 +1,7 @@
 /**
- * k3s and RKE2 keep their CAs and their EncryptionConfiguration in etcd, encrypted with the token of the servers. Source: k3s-io/k3s at
- * c5b15879 (February 2026), pkg/cluster/encrypt.go, pkg/clientaccess/token.go and pkg/bootstrap/bootstrap.go.
+ * k3s and RKE2 keep their CAs and their EncryptionConfiguration in etcd, encrypted with the token of the servers.
+ * Source: k3s-io/k3s at c5b15879 (February 2026), pkg/cluster/encrypt.go, pkg/clientaccess/token.go and
+ * pkg/bootstrap/bootstrap.go.
  */
 
 import { createDecipheriv, createHash, pbkdf2Sync } from 'node:crypto';
@@ -11,9 +12,16 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 
 export const bootstrapPrefix = '/bootstrap/';
 
-const [hashDigits, rounds, keyBytes, nonceBytes, tagBytes] = [12, 4096, 32, 12, 16];
+const hashDigits = 12;
+const rounds = 4096;
+const keyBytes = 32;
+const nonceBytes = 12;
+const tagBytes = 16;
 
-/** Returns the password in `K10CA-HASH::USER:PASSWORD`, or a short token itself; undefined for a text that looks like neither. */
+/**
+ * Returns the password in `K10CA-HASH::USER:PASSWORD`, or a short token itself; undefined for a text that looks like
+ * neither.
+ */
 export function parseToken(text: string): string | undefined {
   const [, ofLong, short] = /^(?:K10(?:[\da-f]{64})?::[^:\s]*:(.+)|([^\s{[:]{8,256}))$/.exec(text.trim()) ?? [];
   return ofLong ?? short;

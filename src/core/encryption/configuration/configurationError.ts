@@ -43,8 +43,8 @@ export type ConfigurationProblemCode =
   | 'maskedResource';
 
 /**
- * A problem that prevents an API server from starting with the file. Contains no text from the file, because that can be a
- * secret.
+ * A problem that prevents an API server from starting with the file. Contains no text from the file, because that can
+ * be a secret.
  */
 export interface ConfigurationProblem {
   readonly code: ConfigurationProblemCode;
@@ -63,7 +63,10 @@ export interface ConfigurationProblem {
   readonly other?: string;
 }
 
-/** Thrown for an invalid configuration, with all problems in the order of the text. Its code is `encryption.badConfiguration`. */
+/**
+ * Thrown for an invalid configuration, with all problems in the order of the text. Its code is
+ * `encryption.badConfiguration`.
+ */
 export class ConfigurationError extends EtcdscopeError {
   readonly isConfigurationError = true;
 

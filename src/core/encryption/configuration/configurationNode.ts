@@ -66,8 +66,8 @@ export class ConfigurationProblems {
 }
 
 /**
- * Parses YAML, which includes JSON, like the API server does: numbers and booleans as in YAML 1.1, with aliases and merge
- * keys resolved.
+ * Parses YAML, which includes JSON, like the API server does: numbers and booleans as in YAML 1.1, with aliases and
+ * merge keys resolved.
  *
  * @throws {ConfigurationError} for a text that is not a single valid document.
  */

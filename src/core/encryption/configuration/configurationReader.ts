@@ -4,7 +4,10 @@ import type { ConfigurationNode, ConfigurationProblems } from './configurationNo
 export class ConfigurationReader {
   constructor(readonly problems: ConfigurationProblems) {}
 
-  /** Returns the fields of an object, or undefined if the node is not one. Fields other than `known` are recorded as problems. */
+  /**
+   * Returns the fields of an object, or undefined if the node is not one. Fields other than `known` are recorded as
+   * problems.
+   */
   object(node: ConfigurationNode, known: readonly string[]): ReadonlyMap<string, ConfigurationNode> | undefined {
     if (node.value.kind !== 'map') {
       this.problems.add('wrongType', node, { expected: 'object' });

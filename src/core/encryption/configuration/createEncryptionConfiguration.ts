@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { presentItems } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../localProviders';
 import {
@@ -25,11 +26,14 @@ export interface CreateConfigurationOptions {
   /** For a key rotation: the current configuration, all of whose keys are kept. */
   readonly previous?: EncryptionConfiguration;
   /**
-   * For a new file: the resources to encrypt, `secrets` by default. For a rotation: rotates only entries that name one of
-   * these resources; all entries by default.
+   * For a new file: the resources to encrypt, `secrets` by default. For a rotation: rotates only entries that name one
+   * of these resources; all entries by default.
    */
   readonly resources?: readonly string[];
-  /** The provider that encrypts from now on. By default the recommended one, or for a rotation the one that currently encrypts. */
+  /**
+   * The provider that encrypts from now on. By default the recommended one, or for a rotation the one that currently
+   * encrypts.
+   */
   readonly provider?: LocalProviderKind | KmsPlugin;
   /** The name of the new key, which must not be in use. By default the date and random digits. */
   readonly keyName?: string;
@@ -78,7 +82,8 @@ export function createEncryptionConfiguration(options: CreateConfigurationOption
   const isRotated = (entry: ConfigurationEntry) =>
     resources === undefined || entry.resources.some(resource => resources.includes(resource));
   let plugins = 0;
-  // An API server refuses two KMS v2 providers with one name, even for the same plugin (apiserver/validation/validation.go).
+  // An API server refuses two KMS v2 providers with one name, even for the same plugin
+  // (apiserver/validation/validation.go).
   const ownName = (given: CreateConfigurationOptions['provider']) =>
     typeof given === 'object' && ++plugins > 1 ? { ...given, name: `${given.name}-${plugins}` } : given;
   const rotated = previous.entries.map(entry =>
@@ -122,8 +127,8 @@ function newProvider(kind: LocalProviderKind | KmsPlugin, keyName: string): Loca
 }
 
 /**
- * Returns the file of a configuration, including its secrets. Comments of the original file are not preserved. Formats YAML with
- * all strings quoted as in JSON, which YAML parses identically.
+ * Returns the file of a configuration, including its secrets. Comments of the original file are not preserved. Formats
+ * YAML with all strings quoted as in JSON, which YAML parses identically.
  */
 export function configurationText({ entries }: EncryptionConfiguration): string {
   const hasKeys = entries.some(({ providers }) => providers.some(isLocalProvider));
@@ -151,14 +156,14 @@ function linesOfProvider(provider: EncryptionProvider): readonly string[] {
   }
   if (provider.kind === 'kms') {
     const { version, name, endpoint, timeoutMilliseconds, cacheSize } = provider;
-    return [
+    return presentItems([
       '- kms:',
       `    apiVersion: ${version}`,
       `    name: ${quoted(name)}`,
       `    endpoint: ${quoted(endpoint)}`,
       `    timeout: ${timeoutMilliseconds}ms`,
-      ...(cacheSize === undefined ? [] : [`    cachesize: ${cacheSize}`]),
-    ];
+      cacheSize !== undefined && `    cachesize: ${cacheSize}`,
+    ]);
   }
   const keys = provider.keys.flatMap(key => [
     `      - name: ${quoted(key.name)}`,
@@ -172,8 +177,8 @@ function quoted(text: string): string {
 }
 
 /**
- * Returns the configuration with the given key in first place in every entry that has it, so that values are encrypted with
- * it.
+ * Returns the configuration with the given key in first place in every entry that has it, so that values are encrypted
+ * with it.
  * @param provider By default any.
  * @param keyName for KMS, the name of the plugin.
  */

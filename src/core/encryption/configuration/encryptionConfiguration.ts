@@ -6,8 +6,8 @@ import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import type { LocalProviderKind } from '../localProviders';
 
 /**
- * A key of a provider that encrypts locally. The secret is private, so that it appears neither in JSON nor when the object
- * is logged.
+ * A key of a provider that encrypts locally. The secret is private, so that it appears neither in JSON nor when the
+ * object is logged.
  */
 export class EncryptionKey {
   readonly #secret: Uint8Array;
@@ -64,8 +64,8 @@ export interface EncryptionConfiguration {
 }
 
 /**
- * Returns a SHA-256 digest in hexadecimal of everything in a configuration except the secrets of its keys, to recognize the same
- * configuration in two reports.
+ * Returns a SHA-256 digest in hexadecimal of everything in a configuration except the secrets of its keys, to recognize
+ * the same configuration in two reports.
  */
 export function configurationDigest({ entries }: EncryptionConfiguration): string {
   // The secrets are private, so JSON omits them.
@@ -94,8 +94,8 @@ export interface ResourceKey extends GroupResource {
 /**
  * Returns the resource of a key; undefined for a key that belongs to no API server.
  *
- * @param registries prefixes below which API servers store their objects, without a trailing slash; by default the usual
- * ones.
+ * @param registries prefixes below which API servers store their objects, without a trailing slash; by default the
+ * usual ones.
  */
 export function resourceOfKey(key: Uint8Array, registries?: EtcdPrefixes): ResourceKey | undefined {
   const described = describeGroupedKey(key, registries);
@@ -108,8 +108,8 @@ export function resourceOfKey(key: Uint8Array, registries?: EtcdPrefixes): Resou
 }
 
 /**
- * Describes a key, including one with a name that is not valid UTF-8: an API server lists everything below the directory of
- * a resource. Bytes beyond ASCII are replaced by question marks, which preserves the length.
+ * Describes a key, including one with a name that is not valid UTF-8: an API server lists everything below the
+ * directory of a resource. Bytes beyond ASCII are replaced by question marks, which preserves the length.
  */
 export function describeAnyKey(key: Uint8Array, registries?: EtcdPrefixes): ResourceKey | undefined {
   const described = resourceOfKey(key, registries);
@@ -162,9 +162,9 @@ export function groupResourceText({ resource, group }: GroupResource): string {
  * Returns the providers with which the API server reads and writes a resource. Undefined for a resource that the
  * configuration does not cover: it is stored as plaintext, and encrypted objects are unreadable.
  *
- * The resource itself has precedence over `*.group`, which has precedence over `*.*`. The providers of entries that name
- * exactly the same resource are concatenated (k8s.io/apiserver, encryptionconfig/config.go: transformerFromOverrides and
- * the code that fills the map).
+ * The resource itself has precedence over `*.group`, which has precedence over `*.*`. The providers of entries that
+ * name exactly the same resource are concatenated (k8s.io/apiserver, encryptionconfig/config.go:
+ * transformerFromOverrides and the code that fills the map).
  */
 export function providersOf(
   configuration: EncryptionConfiguration,

@@ -17,8 +17,8 @@ const kind = 'EncryptionConfiguration';
  * Parses an EncryptionConfiguration in YAML or JSON.
  *
  * Stricter than an API server in one respect: unknown fields are problems, because they have no effect.
- * @throws {ConfigurationError} with the position of each problem that prevents an API server from starting with the file.
- * Only {@link EncryptionKey} contains secrets, the error does not.
+ * @throws {ConfigurationError} with the position of each problem that prevents an API server from starting with the
+ * file. Only {@link EncryptionKey} contains secrets, the error does not.
  */
 export function parseEncryptionConfiguration(text: string): EncryptionConfiguration {
   const problems = new ConfigurationProblems();
@@ -69,8 +69,8 @@ function readEntry(reader: ConfigurationReader, node: ConfigurationNode, kmsName
 }
 
 /**
- * A resource name in the file. The checks below follow the API server (validation_encryption.go; encryptionconfig/config.go
- * for resources that a wildcard masks).
+ * A resource name in the file. The checks below follow the API server (validation_encryption.go;
+ * encryptionconfig/config.go for resources that a wildcard masks).
  */
 interface NamedResource {
   readonly node: ConfigurationNode;
@@ -83,7 +83,9 @@ const goneGroups: readonly string[] = ['events.k8s.io', 'extensions'];
 
 /** @param lists the resources of each entry, in the order of the file. */
 function checkResources(problems: ConfigurationProblems, lists: readonly (readonly NamedResource[])[]): void {
-  /** The wildcards so far, by the group that they cover. Later entries must not name a resource that one of them covers. */
+  /**
+   * The wildcards so far, by the group that they cover. Later entries must not name a resource that one of them covers.
+   */
   const wildcards = new Map<string, NamedResource>();
   for (const list of lists) {
     const counts = countNames(list);
@@ -128,7 +130,8 @@ interface NameCounts {
 }
 
 function countNames(list: readonly NamedResource[]): NameCounts {
-  const [byGroup, byName] = [new Map<string, number>(), new Map<string, number>()];
+  const byGroup = new Map<string, number>();
+  const byName = new Map<string, number>();
   for (const named of list.map(({ text }) => groupResourceFrom(text))) {
     const name = groupResourceText(named);
     byGroup.set(named.group, (byGroup.get(named.group) ?? 0) + 1);
@@ -137,7 +140,9 @@ function countNames(list: readonly NamedResource[]): NameCounts {
   return { all: list.length, byGroup, byName };
 }
 
-/** Checks a name against its own list, where the order does not matter: of two overlapping names, either can come first. */
+/**
+ * Checks a name against its own list, where the order does not matter: of two overlapping names, either can come first.
+ */
 function wrongBeside(
   { text }: NamedResource,
   { all, byGroup, byName }: NameCounts,

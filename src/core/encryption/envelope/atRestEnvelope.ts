@@ -1,4 +1,7 @@
-/** The envelope of a value that the API server encrypted before storing it (k8s.io/apiserver, pkg/storage/value/encrypt). */
+/**
+ * The envelope of a value that the API server encrypted before storing it (k8s.io/apiserver,
+ * pkg/storage/value/encrypt).
+ */
 import type { AtRestNames } from '../../kubernetes/atRest/atRestNames';
 
 export interface EncryptedObject {

@@ -1,4 +1,6 @@
-/** The body of a kms v2 value (k8s.io/apiserver, encrypt/envelope/kmsv2/v2/api.proto), with the position of each field. */
+/**
+ * The body of a kms v2 value (k8s.io/apiserver, encrypt/envelope/kmsv2/v2/api.proto), with the position of each field.
+ */
 import { concatBytes, emptyBytes, textFromBytes } from '../../base/bytes';
 import { ProblemError, problemOf } from '../../kubernetes/problem';
 import { WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
@@ -30,8 +32,8 @@ const maxAnnotationEntries = 8 * 1024;
 const field = { encryptedData: 1, keyId: 2, encryptedDekSource: 3, annotations: 4, dekSourceType: 5 } as const;
 
 /**
- * Parses the message that begins at `start` and extends to the end of `value`. Never throws: errors are in `problem`, and
- * the unparsed bytes are one part.
+ * Parses the message that begins at `start` and extends to the end of `value`. Never throws: errors are in `problem`,
+ * and the unparsed bytes are one part.
  */
 export function readEncryptedObject(value: Uint8Array, start: number): ReadEncryptedObject {
   const reader = new ObjectReader(new WireReader(value, start));
@@ -53,13 +55,14 @@ export function writeEncryptedObject(object: EncryptedObject): Uint8Array {
     lengthDelimited(field.annotations, lengthDelimited(1, Buffer.from(name)), lengthDelimited(2, bytes)),
   );
   const isZero = object.dekSourceType === 0;
+  // Fields with the value zero are omitted (proto3).
+  const sourceType = isZero ? [] : [varint(field.dekSourceType * 8 + wireType.varint), varint(object.dekSourceType)];
   return concatBytes(
     lengthDelimited(field.encryptedData, object.encryptedData),
     lengthDelimited(field.keyId, Buffer.from(object.keyId)),
     lengthDelimited(field.encryptedDekSource, object.encryptedDekSource),
     ...annotations,
-    // Fields with the value zero are omitted (proto3).
-    ...(isZero ? [] : [varint(field.dekSourceType * 8 + wireType.varint), varint(object.dekSourceType)]),
+    ...sourceType,
   );
 }
 
@@ -82,14 +85,15 @@ class ObjectReader {
   }
 
   /**
-   * Follows the rules of protobuf: if a field occurs twice, the last one counts. A field with an unexpected wire type is
-   * unknown.
+   * Follows the rules of protobuf: if a field occurs twice, the last one counts. A field with an unexpected wire type
+   * is unknown.
    */
   read(): void {
     while (this.wire.hasMore) {
       const start = this.wire.position;
       const tag = this.wire.tag();
-      const [number, type] = [Math.floor(tag / 8), tag % 8];
+      const number = Math.floor(tag / 8);
+      const type = tag % 8;
       if (type === wireType.bytes && number >= field.encryptedData && number <= field.annotations) {
         this.readBytesField(number, start);
       } else if (type === wireType.varint && number === field.dekSourceType) {

@@ -33,8 +33,8 @@ interface Body {
 }
 
 /**
- * Parses the envelope of a value that is encrypted at rest: the names, and the meaning of each byte. Returns undefined for
- * a value that is not encrypted, that is, does not begin with `k8s:enc:`. Never throws: errors are in `problem`.
+ * Parses the envelope of a value that is encrypted at rest: the names, and the meaning of each byte. Returns undefined
+ * for a value that is not encrypted, that is, does not begin with `k8s:enc:`. Never throws: errors are in `problem`.
  *
  * Layouts: k8s.io/apiserver, pkg/storage/value/encrypt.
  */
@@ -131,7 +131,8 @@ function sealed(
 }
 
 function firstKms(value: Uint8Array, start: number): Body {
-  const [high, low] = [value[start], value[start + 1]];
+  const high = value[start];
+  const low = value[start + 1];
   if (high === undefined || low === undefined) {
     return tooShort(value, start);
   }

@@ -1,12 +1,13 @@
 import { bytesFromText, startsWithBytes } from '../../base/bytes';
+import { presentItems } from '../../base/collections';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { Registries } from '../../kubernetes/registryPath';
 import { findResources } from '../audit/storedResources';
 import { type EncryptionConfiguration, groupResourceFrom, providersOf } from '../configuration/encryptionConfiguration';
 
 /**
- * Returns the prefixes of all resources that a configuration names, also of those that have no objects yet. No prefix begins with another
- * one.
+ * Returns the prefixes of all resources that a configuration names, also of those that have no objects yet. No prefix
+ * begins with another one.
  * @param candidates The prefixes below which there can be API servers. Those that have objects are returned.
  * @throws Any error of the reader.
  */
@@ -23,10 +24,9 @@ export async function configuredPrefixes(
     return { prefixes: found.map(registry => bytesFromText(`${registry}/`)), registries };
   }
   // Keys contain the groups of custom resources, but not those of Kubernetes itself.
-  const directories = names.flatMap(({ resource, group }) => [
-    resource,
-    ...(group === '' ? [] : [`${group}/${resource}`]),
-  ]);
+  const directories = names.flatMap(({ resource, group }) =>
+    presentItems([resource, group !== '' && `${group}/${resource}`]),
+  );
   const prefixes = [
     ...resources
       .filter(({ name }) => providersOf(configuration, groupResourceFrom(name)) !== undefined)

@@ -1,7 +1,7 @@
 /**
- * Follows a rollout of an EncryptionConfiguration: counts all objects by the key with which they are stored, and keeps the
- * counts current through a watch, which takes the previous value of each write into account. Memory does not depend on the
- * number of objects.
+ * Follows a rollout of an EncryptionConfiguration: counts all objects by the key with which they are stored, and keeps
+ * the counts current through a watch, which takes the previous value of each write into account. Memory does not depend
+ * on the number of objects.
  */
 import { EtcdscopeError, hasCode, throwUnless } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
@@ -25,8 +25,8 @@ export interface KeyUseReport {
   /** The first objects that are not stored with the new key. */
   readonly left: readonly Uint8Array[];
   /**
-   * The revision since which no object needs an earlier key, or plaintext. A compaction at this revision removes all values that
-   * do. Absent while there are such objects.
+   * The revision since which no object needs an earlier key, or plaintext. A compaction at this revision removes all
+   * values that do. Absent while there are such objects.
    */
   readonly cleanSince?: bigint;
   /** The last write since the beginning that did not use the new key. */
@@ -55,8 +55,8 @@ const maxCounts = 5;
 
 /**
  * Resolves when the signal fires.
- * @throws EtcdscopeError whatever reading or watching throws; `revision.compacted` if the objects cannot be read as quickly as the
- * cluster is compacted.
+ * @throws EtcdscopeError whatever reading or watching throws; `revision.compacted` if the objects cannot be read as
+ * quickly as the cluster is compacted.
  */
 export async function followKeyUse(source: KeyUseSource, options: FollowOptions): Promise<void> {
   for (let isFirst = true; !options.signal.aborted; isFirst = false) {

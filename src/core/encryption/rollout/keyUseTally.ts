@@ -35,8 +35,8 @@ export interface KeyUse {
   /** The revision of the object that was written last. */
   readonly newestRevision: bigint;
   /**
-   * False if an API server with the configuration cannot read the objects: no key decrypts them, or there is no `identity` for
-   * plaintext. Of values that a plugin has encrypted, only the name is compared.
+   * False if an API server with the configuration cannot read the objects: no key decrypts them, or there is no
+   * `identity` for plaintext. Of values that a plugin has encrypted, only the name is compared.
    */
   readonly isReadable: boolean;
 }
@@ -62,7 +62,10 @@ export interface TallyOptions {
   readonly newKeys: readonly string[];
   /** The prefixes below which API servers store their objects; by default the usual ones. */
   readonly registries?: readonly string[];
-  /** The IDs of the keys with which KMS v2 plugins currently encrypt, by plugin name. By default, the newest value shows it. */
+  /**
+   * The IDs of the keys with which KMS v2 plugins currently encrypt, by plugin name. By default, the newest value shows
+   * it.
+   */
   readonly keyIds?: ReadonlyMap<string, string>;
   /** The beginning of the names of Secrets that check API servers, see {@link ServerCheck}. */
   readonly checkSecretName?: string;

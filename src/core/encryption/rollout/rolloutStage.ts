@@ -8,15 +8,15 @@ import {
 } from '../configuration/encryptionConfiguration';
 
 /**
- * What a file means for a new key (kubernetes.io, "Encrypting Confidential Data at Rest": rotate a decryption key). `read`: API
- * servers can decrypt with it, but do not use it yet. `write`: they encrypt with it. `only`: they have no other key, and cannot
- * read plaintext.
+ * What a file means for a new key (kubernetes.io, "Encrypting Confidential Data at Rest": rotate a decryption key).
+ * `read`: API servers can decrypt with it, but do not use it yet. `write`: they encrypt with it. `only`: they have no
+ * other key, and cannot read plaintext.
  */
 export type RolloutStage = 'read' | 'write' | 'only';
 
 /**
- * Returns the names that a key has in the entries of a file. A plugin has a name of its own in each entry, because an API server refuses
- * two with the same name, but everywhere the same socket.
+ * Returns the names that a key has in the entries of a file. A plugin has a name of its own in each entry, because an
+ * API server refuses two with the same name, but everywhere the same socket.
  */
 export function namesOfKey({ entries }: EncryptionConfiguration, keyName: string): readonly string[] {
   const plugins = entries.flatMap(({ providers }) => providers.filter(provider => provider.kind === 'kms'));
@@ -36,8 +36,9 @@ export function rolloutStage(configuration: EncryptionConfiguration, keyName: st
 }
 
 /**
- * Returns the file for the stage after `read` or `write`, including its secrets. The file for `only` makes all objects unreadable that
- * are not encrypted with the key. Entries without the key are not changed, but no longer apply to resources that also have the key.
+ * Returns the file for the stage after `read` or `write`, including its secrets. The file for `only` makes all objects
+ * unreadable that are not encrypted with the key. Entries without the key are not changed, but no longer apply to
+ * resources that also have the key.
  */
 export function nextRolloutFile(configuration: EncryptionConfiguration, keyName: string): string {
   const names = namesOfKey(configuration, keyName);
