@@ -2,7 +2,9 @@ import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
 import { onAbort } from '../base/onAbort';
 
-/** Waits for work that other callers can also wait for. The signal ends the waiting (code `cancelled`), not the work. */
+/**
+ * Waits for work that other callers can also wait for. The signal ends the waiting (code `cancelled`), not the work.
+ */
 export async function withSignal<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   // If this caller has already stopped, nobody else may handle a failure of the work, which would end the process.
   work.catch(() => undefined);
@@ -40,8 +42,8 @@ export interface MemberCallOptions extends CallOptions {
 /**
  * Waits for the work until its deadline. Then aborts its signal, without waiting for the work to end.
  *
- * @throws {EtcdscopeError} `call.timeout` with facts `endpoint` and `milliseconds`; `cancelled` after the caller's signal
- * fires; whatever the work throws.
+ * @throws {EtcdscopeError} `call.timeout` with facts `endpoint` and `milliseconds`; `cancelled` after the caller's
+ * signal fires; whatever the work throws.
  */
 export function withinDeadline<Result>(
   endpoint: string,

@@ -1,4 +1,6 @@
-/** Users, roles and authentication. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto and api/authpb/auth.proto. */
+/**
+ * Users, roles and authentication. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto and api/authpb/auth.proto.
+ */
 
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyRange } from '../base/keyValue';
@@ -13,7 +15,10 @@ export interface Access {
   readonly isEnabled: boolean;
   /** The user of the connection: the configured one, otherwise the name in the client certificate. */
   readonly self: string | undefined;
-  /** False if only the connection's own user and its roles are listed. etcd lists all users only to a user with the role `root`. */
+  /**
+   * False if only the connection's own user and its roles are listed. etcd lists all users only to a user with the role
+   * `root`.
+   */
   readonly isComplete: boolean;
   /** The names of the roles of each user. */
   readonly users: ReadonlyMap<string, readonly string[]>;
@@ -97,7 +102,8 @@ export class AccessControl {
     try {
       return await this.call(authStatusMethod, undefined, options).then(
         ({ isEnabled }) => isEnabled,
-        // etcd 3.4 has no AuthStatus. Signing in with an empty name always fails, and the error shows whether authentication is enabled.
+        // etcd 3.4 has no AuthStatus. Signing in with an empty name always fails, and the error shows whether
+        // authentication is enabled.
         error =>
           hasCode(error, 'call.unsupported', 'connection.notEtcd')
             ? this.trySignIn('', '').then(() => true)

@@ -13,8 +13,9 @@ export interface ReachOptions {
 const maxBytes = 4096;
 
 /**
- * Returns true if the server is an API server of Kubernetes, whose address people often take for that of etcd. Sends no credentials, so it
- * asks for the version, which every API server returns, or refuses with a `Status` object (k8s.io/apimachinery, pkg/apis/meta/v1).
+ * Returns true if the server is an API server of Kubernetes, whose address people often take for that of etcd. Sends no
+ * credentials, so it asks for the version, which every API server returns, or refuses with a `Status` object
+ * (k8s.io/apimachinery, pkg/apis/meta/v1).
  */
 export function isApiServer(target: Target, { timeoutMilliseconds, signal }: ReachOptions): Promise<boolean> {
   return new Promise(resolve => {

@@ -8,8 +8,8 @@ export interface Credentials {
 }
 
 /**
- * Holds the token that etcd returns for a user name and password. All calls share it. If it has expired, they also share
- * the request for a new one.
+ * Holds the token that etcd returns for a user name and password. All calls share it. If it has expired, they also
+ * share the request for a new one.
  */
 export class Authentication {
   private token: Promise<string | undefined> | undefined;
@@ -53,7 +53,10 @@ export class Authentication {
     return true;
   }
 
-  /** Discards the token that was sent, so that the next call signs in again, unless another call has already replaced it. */
+  /**
+   * Discards the token that was sent, so that the next call signs in again, unless another call has already replaced
+   * it.
+   */
   async forget(sent: string | undefined): Promise<void> {
     const held = this.token;
     if (held && (await held.catch(() => undefined)) === sent && this.token === held) {

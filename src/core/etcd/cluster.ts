@@ -1,4 +1,7 @@
-/** Sends calls to a cluster: signs in, selects the member, tries the next one if that is safe, and gives each error its code. */
+/**
+ * Sends calls to a cluster: signs in, selects the member, tries the next one if that is safe, and gives each error its
+ * code.
+ */
 
 import { type Client, Metadata } from '@grpc/grpc-js';
 import {
@@ -94,10 +97,10 @@ export class Cluster {
   }
 
   /**
-   * Calls the member that responded last. If it cannot be reached, nothing was sent, and the next one is tried. A read is
-   * also sent to the next one if the connection broke, or if the member does not even return its status. It is not sent
-   * again after a timeout: a request that is slow on one member would put load on all of them. The next call begins with
-   * a different member.
+   * Calls the member that responded last. If it cannot be reached, nothing was sent, and the next one is tried. A read
+   * is also sent to the next one if the connection broke, or if the member does not even return its status. It is not
+   * sent again after a timeout: a request that is slow on one member would put load on all of them. The next call
+   * begins with a different member.
    *
    * A write is sent only once. To avoid sending it to a member that hangs, a small read first finds one that works.
    *
@@ -151,8 +154,8 @@ export class Cluster {
   }
 
   /**
-   * Opens a stream to one member. The member ends it if it loses its quorum. If the stream breaks, the caller must open a
-   * new one.
+   * Opens a stream to one member. The member ends it if it loses its quorum. If the stream breaks, the caller must open
+   * a new one.
    * @throws {EtcdscopeError} if the member cannot be reached, or the user cannot sign in.
    */
   openStream(member: number, path: string, settings: StreamSettings): Promise<ClusterStream> {
@@ -189,8 +192,8 @@ export class Cluster {
 
   /**
    * Calls a member over a separate channel, for example one to a member that was discovered later. Otherwise like
-   * {@link callMember}. The response is not compared with the known history: no write depends on it, and an advertised address
-   * can lead to a different cluster.
+   * {@link callMember}. The response is not compared with the known history: no write depends on it, and an advertised
+   * address can lead to a different cluster.
    */
   callOver<Request, Response>(
     channel: MemberChannel,
@@ -218,8 +221,8 @@ export class Cluster {
   }
 
   /**
-   * Adds the token to a call, and retries it with a new token if the first one was refused. A refused call has no effect,
-   * so this is safe for writes too.
+   * Adds the token to a call, and retries it with a new token if the first one was refused. A refused call has no
+   * effect, so this is safe for writes too.
    */
   private async signedIn<Response>(
     { signal }: CallSettings,
@@ -293,9 +296,9 @@ export class Cluster {
     const send = (signal?: AbortSignal) => channel.unary(client, { ...encoded, metadata, timeoutMilliseconds, signal });
     let bytes: Uint8Array;
     try {
-      bytes = await (method.isWrite
-        ? send(settings.signal)
-        : readWhileAlive({ signal: settings.signal, needsLeader, canMove, ask }, send));
+      bytes = method.isWrite
+        ? await send(settings.signal)
+        : await readWhileAlive({ signal: settings.signal, needsLeader, canMove, ask }, send);
     } catch (error) {
       throw await explain(error, { isWrite: method.isWrite, timeoutMilliseconds, facts, ask });
     }
@@ -320,7 +323,8 @@ export class Cluster {
   }
 
   /**
-   * Lets the next call begin with this member if it responds, and try it last if it is silent, has no leader or is a learner.
+   * Lets the next call begin with this member if it responds, and try it last if it is silent, has no leader or is a
+   * learner.
    * @param isAgreed True if a quorum agrees on the response.
    */
   private async prefer<Response>(
@@ -342,8 +346,8 @@ export class Cluster {
 }
 
 /**
- * @param needsLeader Lets a member without a leader refuse the call immediately, instead of waiting for one until its own
- * timeout (etcd-io/etcd, server/etcdserver/api/v3rpc/interceptor.go).
+ * @param needsLeader Lets a member without a leader refuse the call immediately, instead of waiting for one until its
+ * own timeout (etcd-io/etcd, server/etcdserver/api/v3rpc/interceptor.go).
  */
 function createMetadata(token: string | undefined, needsLeader: boolean): Metadata {
   const metadata = new Metadata();

@@ -1,8 +1,8 @@
 /**
  * Recognizes a cluster that was restored from a backup, or replaced by a different one at the same address.
  *
- * Revisions repeat after a restore, and with the same token and members even the cluster id stays the same. Data that was
- * read before then says nothing about the current keys, and no write may be based on it.
+ * Revisions repeat after a restore, and with the same token and members even the cluster id stays the same. Data that
+ * was read before then says nothing about the current keys, and no write may be based on it.
  */
 
 import { Emitter } from '../base/emitter';
@@ -18,8 +18,8 @@ import { keyValuesIn, rangeMethod } from './keyValueMessages';
 import type { Method, Send } from './wire';
 
 /**
- * What is known about a history. Except for the id, no field decreases as long as the history continues. A single member
- * can lag behind these values, but a response that a quorum agrees on cannot, if its call was sent later.
+ * What is known about a history. Except for the id, no field decreases as long as the history continues. A single
+ * member can lag behind these values, but a response that a quorum agrees on cannot, if its call was sent later.
  */
 export interface HistoryMark {
   readonly clusterId: bigint;
@@ -29,8 +29,8 @@ export interface HistoryMark {
   /**
    * The number of raft entries that created no revision: the index minus the revision, as an entry creates at most one
    * revision. A restore keeps the revisions and starts a new log, so this number drops by the restored revision. Writes
-   * do not make up for that. Only other entries do, such as leases and failed transactions, and there are fewer of them.
-   * Undefined if unknown.
+   * do not make up for that. Only other entries do, such as leases and failed transactions, and there are fewer of
+   * them. Undefined if unknown.
    */
   readonly otherEntries: bigint | undefined;
 }
@@ -48,11 +48,13 @@ export interface CheckedConnection {
 }
 
 /**
- * The latest write whose value was read. After a second restore of the same backup, the numbers of a {@link HistoryMark} can all be as
- * before, but this revision has a different write.
+ * The latest write whose value was read. After a second restore of the same backup, the numbers of a
+ * {@link HistoryMark} can all be as before, but this revision has a different write.
  */
 interface Witness {
-  /** The member that returned it. A different one can disagree because it is corrupted, which the health check reports. */
+  /**
+   * The member that returned it. A different one can disagree because it is corrupted, which the health check reports.
+   */
   readonly memberId: bigint;
   readonly key: Uint8Array;
   readonly revision: bigint;
@@ -122,8 +124,8 @@ export class ClusterHistory {
   }
 
   /**
-   * Processes the header of a response that one member gave without its quorum. Returns false if the member is behind the
-   * known history: then only a quorum can show whether the member lags or has a different history.
+   * Processes the header of a response that one member gave without its quorum. Returns false if the member is behind
+   * the known history: then only a quorum can show whether the member lags or has a different history.
    * @throws {EtcdscopeError} `cluster.replaced` for a different cluster id.
    */
   isReachedBy(header: ResponseHeader): boolean {
@@ -262,8 +264,8 @@ function isBehind({ clusterId, revision, raftTerm }: ResponseHeader, known: Hist
 }
 
 /**
- * Returns false if the cluster was restored or replaced since it had this mark. Unlike {@link ClusterHistory}, this does
- * not end a history: the mark can be older than a history that already has its own connection.
+ * Returns false if the cluster was restored or replaced since it had this mark. Unlike {@link ClusterHistory}, this
+ * does not end a history: the mark can be older than a history that already has its own connection.
  * @param key A key that the user can read.
  */
 export async function isHistoryContinued(mark: HistoryMark, send: Send, key: Uint8Array): Promise<boolean> {
@@ -295,8 +297,8 @@ interface RaftLog {
 }
 
 /**
- * @param header The header of a response that a quorum agreed on, received before the log was read. The member that sent
- * it has applied everything that is known.
+ * @param header The header of a response that a quorum agreed on, received before the log was read. The member that
+ * sent it has applied everything that is known.
  */
 function isLogReplaced(log: RaftLog | undefined, header: ResponseHeader, known: HistoryMark): boolean {
   if (!log) {
@@ -309,7 +311,9 @@ function isLogReplaced(log: RaftLog | undefined, header: ResponseHeader, known: 
   return isComparable && log.index - header.revision < known.otherEntries;
 }
 
-/** Returns undefined if the user may not read the log: with authentication, etcd 3.6.0 to 3.6.11 return it only to root. */
+/**
+ * Returns undefined if the user may not read the log: with authentication, etcd 3.6.0 to 3.6.11 return it only to root.
+ */
 async function readLog(ask: Send): Promise<RaftLog | undefined> {
   try {
     const { header, raftIndex } = await ask(statusMethod, undefined);

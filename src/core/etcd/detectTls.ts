@@ -8,8 +8,8 @@ import { reach } from './reach';
  * server does not understand that, an HTTP/2 connection preface. Never sends a user name, password, token or key.
  *
  * Returns undefined if the server does not respond, or in neither protocol.
- * @throws {EtcdscopeError} `configuration.invalid` if the address is invalid; `connection.apiServer` for an API server of Kubernetes;
- * `cancelled`.
+ * @throws {EtcdscopeError} `configuration.invalid` if the address is invalid; `connection.apiServer` for an API server
+ * of Kubernetes; `cancelled`.
  */
 export async function detectTls(address: string, options: ReachOptions): Promise<boolean | undefined> {
   const [endpoint] = parseEndpoints([`https://${address}`], true);
@@ -27,7 +27,8 @@ export async function detectTls(address: string, options: ReachOptions): Promise
     if (error.code === 'tls.other' && error.facts.answer === 'closed') {
       return undefined;
     }
-    // The certificate is not trusted yet, the server requires a client certificate, or it uses a different protocol over TLS.
+    // The certificate is not trusted yet, the server requires a client certificate, or it uses a different protocol
+    // over TLS.
     return /^tls\./.test(error.code) || error.code === 'connection.notEtcd' ? true : undefined;
   }
 }

@@ -41,11 +41,13 @@ const maxEndpoints = 64;
 const pattern = /^(?:([a-z][a-z0-9+.-]*):\/\/)?(\[[0-9a-f:.]+\]|[^\s/?#@:%[\]]+)(?::(\d+))?\/?$/i;
 
 /**
- * Parses endpoints of the form `http(s)://host:port` or `unix:///path`. As with etcdctl, the scheme is optional: it defaults to https if
- * TLS material is configured, otherwise to http. The port defaults to 2379. Duplicate endpoints are removed.
+ * Parses endpoints of the form `http(s)://host:port` or `unix:///path`. As with etcdctl, the scheme is optional: it
+ * defaults to https if TLS material is configured, otherwise to http. The port defaults to 2379. Duplicate endpoints
+ * are removed.
  *
- * @throws {EtcdscopeError} `configuration.invalid` with facts `field`, `reason` (`empty`, `malformed`, `scheme`, `port`,
- * `mixedSchemes`, `tlsOverHttp`, `tooMany`) and, if a single endpoint is the cause and has the right form, `endpoint`.
+ * @throws {EtcdscopeError} `configuration.invalid` with facts `field`, `reason` (`empty`, `malformed`, `scheme`,
+ * `port`, `mixedSchemes`, `tlsOverHttp`, `tooMany`) and, if a single endpoint is the cause and has the right form,
+ * `endpoint`.
  */
 export function parseEndpoints(texts: readonly string[], hasTls: boolean): readonly Endpoint[] {
   if (!Array.isArray(texts) || texts.length === 0) {

@@ -116,7 +116,10 @@ type WriteSettings = Pick<CallSettings, 'signal' | 'isCritical'> & {
 /** Keys that a slow cluster deletes in a millisecond. */
 const minDeletedPerMillisecond = 5;
 
-/** The maximum number of transactions of one unconditional write, if a different client keeps creating and deleting the key. */
+/**
+ * The maximum number of transactions of one unconditional write, if a different client keeps creating and deleting the
+ * key.
+ */
 const maxPutAttempts = 10;
 
 /** The maximum number of revisions to remember that this connection wrote. */
@@ -130,9 +133,10 @@ const maxChangedKeys = 1000;
  *
  * In addition to the errors that a method documents, each method throws: `connection.…` and `tls.…` if no member can be
  * reached, `auth.…`, `call.timeout`, `cluster.noLeader`, `cluster.tooManyRequests`, `message.tooLarge` for a response
- * over the limit, `cancelled` after the signal fires. Fact `endpoint` names the member. A write that may or may not have
- * gone through has fact `outcome: 'unknown'`. After the cluster was restored from a backup, or replaced by a different
- * one, every call throws `cluster.replaced`: data that was read before is outdated, and so is a write that is based on it.
+ * over the limit, `cancelled` after the signal fires. Fact `endpoint` names the member. A write that may or may not
+ * have gone through has fact `outcome: 'unknown'`. After the cluster was restored from a backup, or replaced by a
+ * different one, every call throws `cluster.replaced`: data that was read before is outdated, and so is a write that is
+ * based on it.
  */
 export class EtcdStore {
   /** True for kine, which can only be read and watched: see `KineStore`. */
@@ -215,7 +219,10 @@ export class EtcdStore {
     return this.cluster.history;
   }
 
-  /** Returns false if the cluster was restored or replaced since a connection had this mark, possibly in an earlier window. */
+  /**
+   * Returns false if the cluster was restored or replaced since a connection had this mark, possibly in an earlier
+   * window.
+   */
   continues(mark: HistoryMark, { key }: Pick<KeyRange, 'key'>, { signal }: CallOptions = {}): Promise<boolean> {
     const settings = { timeoutMilliseconds: this.timeouts.call, signal };
     return isHistoryContinued(mark, (method, request) => this.cluster.call(method, request, settings), key);
@@ -238,7 +245,8 @@ export class EtcdStore {
   }
 
   /**
-   * Reads at most 128 ranges at one revision: in one transaction, unless the server refuses that. The results are in the order of the requests.
+   * Reads at most 128 ranges at one revision: in one transaction, unless the server refuses that. The results are in
+   * the order of the requests.
    * @throws {EtcdscopeError} as {@link range}; `request.tooLarge` for too many ranges.
    */
   async ranges(requests: readonly RangeRequest[], options: CallOptions = {}): Promise<readonly RangeResult[]> {
@@ -261,7 +269,9 @@ export class EtcdStore {
     );
   }
 
-  /** Makes all further reads serializable: one member answers them, also without a quorum. Never base a write on them. */
+  /**
+   * Makes all further reads serializable: one member answers them, also without a quorum. Never base a write on them.
+   */
   permitStaleReads(): void {
     this.mayBeStale = true;
   }
@@ -302,7 +312,8 @@ export class EtcdStore {
   }
 
   /**
-   * Writes one key in a transaction, so that the key cannot change between the comparison and the write, and its lease is kept.
+   * Writes one key in a transaction, so that the key cannot change between the comparison and the write, and its lease
+   * is kept.
    * @throws {EtcdscopeError} `key.conflict` with facts `expected` and `actual` mod revision: nothing was written;
    * `store.readOnly`, `lease.notFound`, `request.tooLarge`, `cluster.noSpace`.
    */
@@ -318,8 +329,8 @@ export class EtcdStore {
   }
 
   /**
-   * Overwrites the key if it exists, otherwise creates it, each in a separate transaction. A single transaction with both
-   * branches would contain the value twice and reach etcd's request size limit at half the size.
+   * Overwrites the key if it exists, otherwise creates it, each in a separate transaction. A single transaction with
+   * both branches would contain the value twice and reach etcd's request size limit at half the size.
    */
   private async putInAnyCase(key: Uint8Array, value: Uint8Array, options: PutOptions): Promise<PutResult> {
     for (let attempt = 1; ; attempt++) {
@@ -360,7 +371,8 @@ export class EtcdStore {
   }
 
   /**
-   * Deletes all keys of a range at once, after checking that the cluster still has the history that they were read from.
+   * Deletes all keys of a range at once, after checking that the cluster still has the history that they were read
+   * from.
    * @throws {EtcdscopeError} `key.conflict` if keys were created or modified since: nothing was deleted. Facts:
    * `expected` (the given revision), `actual` (the newest mod revision among them), `changed` (their number, counted up
    * to 1000); `store.readOnly`.
@@ -441,10 +453,10 @@ export class EtcdStore {
   }
 
   /**
-   * Writes up to 128 different keys in one transaction: all of them, or none. Checks that the cluster still has the history that the
-   * revisions come from.
-   * @throws {EtcdscopeError} `request.tooLarge` for more keys, or if the server refuses their size (1.5 MiB together by default);
-   * `store.readOnly`, `lease.notFound`, `cluster.noSpace`.
+   * Writes up to 128 different keys in one transaction: all of them, or none. Checks that the cluster still has the
+   * history that the revisions come from.
+   * @throws {EtcdscopeError} `request.tooLarge` for more keys, or if the server refuses their size (1.5 MiB together by
+   * default); `store.readOnly`, `lease.notFound`, `cluster.noSpace`.
    */
   async writeTogether(writes: readonly GuardedWrite[], { signal }: CallOptions = {}): Promise<GuardedResult> {
     this.checkWritable('writeTogether');
@@ -474,8 +486,8 @@ export class EtcdStore {
   }
 
   /**
-   * Returns the permissions of the user of this connection: the configured user, otherwise the one that etcd derives from
-   * the name in the client certificate. Undefined if there is neither.
+   * Returns the permissions of the user of this connection: the configured user, otherwise the one that etcd derives
+   * from the name in the client certificate. Undefined if there is neither.
    */
   async permissions({ signal }: CallOptions = {}): Promise<UserPermissions | undefined> {
     const { user } = this;
@@ -485,13 +497,13 @@ export class EtcdStore {
 
   /**
    * Yields the changes to the keys of a range in batches and in order, without duplicate or missing events, even if
-   * connections break, members fail or servers restart. The watch resumes automatically from the last revision, without a
-   * limit on attempts, and reports that as `reconnecting` and `live`. It ends when the signal fires or the consumer
+   * connections break, members fail or servers restart. The watch resumes automatically from the last revision, without
+   * a limit on attempts, and reports that as `reconnecting` and `live`. It ends when the signal fires or the consumer
    * stops, and leaves nothing running. If the consumer lags, the server waits.
    *
-   * @throws {EtcdscopeError} errors that a new attempt cannot solve: `revision.compacted` with facts `revision` (the one
-   * to start or resume from) and, if the server reported it, `compactRevision`; `cluster.replaced` if the history is no
-   * longer the one that was watched; `revision.tooFarBack` with a `revision` to start from instead;
+   * @throws {EtcdscopeError} errors that a new attempt cannot solve: `revision.compacted` with facts `revision` (the
+   * one to start or resume from) and, if the server reported it, `compactRevision`; `cluster.replaced` if the history
+   * is no longer the one that was watched; `revision.tooFarBack` with a `revision` to start from instead;
    * `auth.permissionDenied`, `auth.failed`, `message.tooLarge`, `connection.closed`.
    */
   watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {
@@ -511,7 +523,9 @@ export class EtcdStore {
     return !this.isKine && (await this.memberAccess.intermediaryAt(url, options))?.kind === 'grpcProxy';
   }
 
-  /** Returns the keys that were deleted below a prefix since the last compaction, at most in the last 50,000 revisions. */
+  /**
+   * Returns the keys that were deleted below a prefix since the last compaction, at most in the last 50,000 revisions.
+   */
   async deletions(prefix: Uint8Array, options: DeletionsOptions = {}): Promise<Deletions> {
     return (await import('./historyReads')).liveDeletions(this, prefix, options);
   }
@@ -521,7 +535,9 @@ export class EtcdStore {
     return (await import('./historyReads')).liveWrites(this, span, take);
   }
 
-  /** Counts the values that are still stored, including those that were replaced or deleted since the last compaction. */
+  /**
+   * Counts the values that are still stored, including those that were replaced or deleted since the last compaction.
+   */
   async countPastValues(options: PastValuesOptions): Promise<PastValues> {
     return (await import('./historyReads')).livePastValues(this, options);
   }

@@ -1,5 +1,7 @@
 /** Writes keys on the condition that they are as expected, all together or not at all. */
+
 import { equalBytes } from '../base/bytes';
+import { presentItems } from '../base/collections';
 import { EtcdscopeError, hasCode } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '../keyspace/keyspaceReader';
@@ -34,13 +36,15 @@ export class GuardedWrites {
 
   /**
    * Writes different keys in one transaction, see {@link sendOnce}.
-   * @throws {EtcdscopeError} `request.tooLarge` for more than 128 comparisons: two for a key whose value is compared, otherwise one.
+   * @throws {EtcdscopeError} `request.tooLarge` for more than 128 comparisons: two for a key whose value is compared,
+   * otherwise one.
    */
   async write(
     writes: readonly GuardedWrite[],
     { isReported = false, ...options }: CallOptions & Pick<LostWrite, 'isReported'>,
   ): Promise<GuardedResult> {
-    // etcd limits comparisons as it does operations (etcd-io/etcd, server/etcdserver/api/v3rpc/key.go, checkTxnRequest).
+    // etcd limits comparisons as it does operations (etcd-io/etcd, server/etcdserver/api/v3rpc/key.go,
+    // checkTxnRequest).
     const operations = writes.flatMap(comparisonsOf).length;
     if (operations > maxRangesTogether) {
       throw new EtcdscopeError('request.tooLarge', { operations, limit: maxRangesTogether });
@@ -68,8 +72,8 @@ export class GuardedWrites {
   }
 
   /**
-   * Compares the values in the same transaction. If that exceeds the request size limit of etcd (1.5 MiB by default), reads them, and checks
-   * the history of the cluster right before the write.
+   * Compares the values in the same transaction. If that exceeds the request size limit of etcd (1.5 MiB by default),
+   * reads them, and checks the history of the cluster right before the write.
    */
   private async send(writes: readonly GuardedWrite[], options: CallOptions): Promise<GuardedResult> {
     const known = writes.filter(({ expectedValue }) => expectedValue !== undefined);
@@ -124,8 +128,9 @@ export class GuardedWrites {
   }
 
   /**
-   * Returns the revision of a transaction that carried out all of these writes, also if other clients have written some of the keys
-   * since; undefined if there was none. An identical write of another client cannot be told apart, and has the same effect.
+   * Returns the revision of a transaction that carried out all of these writes, also if other clients have written some
+   * of the keys since; undefined if there was none. An identical write of another client cannot be told apart, and has
+   * the same effect.
    * @param since a revision from before the writes were sent.
    */
   private async revisionOf(
@@ -169,7 +174,10 @@ export class GuardedWrites {
     return isOurs ? revision : undefined;
   }
 
-  /** Returns the first revision after `since` at which a key existed that exists no longer: other clients can consume keys at once. */
+  /**
+   * Returns the first revision after `since` at which a key existed that exists no longer: other clients can consume
+   * keys at once.
+   */
   private async firstExistence(
     key: Uint8Array,
     since: bigint,
@@ -217,8 +225,8 @@ function comparisonsOf({
   expectedModRevision: revision,
   expectedValue: value,
 }: GuardedWrite): readonly Comparison[] {
-  return [
+  return presentItems([
     { key, target: 'modRevision', relation: 'equal', revision },
-    ...(value ? [{ key, target: 'value', relation: 'equal', value } as const] : []),
-  ];
+    value && ({ key, target: 'value', relation: 'equal', value } as const),
+  ]);
 }

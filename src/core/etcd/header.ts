@@ -1,6 +1,8 @@
 import { decoderOf, field, readInt64, readUint64 } from './wire';
 
-/** The member that responded, and the revision of its store (ResponseHeader, etcd-io/etcd, api/etcdserverpb/rpc.proto). */
+/**
+ * The member that responded, and the revision of its store (ResponseHeader, etcd-io/etcd, api/etcdserverpb/rpc.proto).
+ */
 export interface ResponseHeader {
   readonly clusterId: bigint;
   readonly memberId: bigint;

@@ -125,7 +125,10 @@ const targets = {
   value: { target: 3, fieldNumber: 7 },
 } as const;
 
-/** The maximum number of keys in the response to a range without a limit: decoding them blocks the process for about 0.1 s. */
+/**
+ * The maximum number of keys in the response to a range without a limit: decoding them blocks the process for about 0.1
+ * s.
+ */
 const maxKeysWithoutLimit = 100_000;
 
 export const rangeMethod: Method<WireRangeRequest, WireRangeResponse> = {
@@ -217,8 +220,8 @@ function tooManyKeys({ rangeEnd, limit, countOnly }: WireRangeRequest, maxKeys: 
   return new EtcdscopeError(isWithoutLimit ? 'message.tooLarge' : 'message.notAskedFor', { maxItems: maxKeys });
 }
 
-// Do not request a sort order: up to 3.6, any order, even ascending by key, makes the server fetch the whole range before
-// it applies the limit (etcd-io/etcd, server/etcdserver/txn/range.go). Without one, keys are ordered by key.
+// Do not request a sort order: up to 3.6, any order, even ascending by key, makes the server fetch the whole range
+// before it applies the limit (etcd-io/etcd, server/etcdserver/txn/range.go). Without one, keys are ordered by key.
 /** RangeRequest.SortTarget, VALUE. */
 const sortByValue = 4;
 
@@ -288,7 +291,10 @@ function writeOperation(writer: BinaryWriter, operation: Operation): void {
   }
 }
 
-/** Reads a field that is a KeyValue. With the reader of the whole response, because a reader for each key takes longer than its fields. */
+/**
+ * Reads a field that is a KeyValue. With the reader of the whole response, because a reader for each key takes longer
+ * than its fields.
+ */
 export function readKeyValue(reader: BinaryReader, readValue = readBytesToKeep): KeyValue {
   const keyValue = {
     key: emptyBytes as Uint8Array,

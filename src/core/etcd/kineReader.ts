@@ -1,10 +1,12 @@
 /**
- * Reads kine, which answers a part of etcd's protocol from a SQL database. Facts are from k3s-io/kine, pkg/server/list.go and
- * pkg/drivers/generic/generic.go:
- * - Before 0.16.3, a range must end at the end of a directory, and matches with SQL's LIKE, so it can return other keys.
+ * Reads kine, which answers a part of etcd's protocol from a SQL database. Facts are from k3s-io/kine,
+ * pkg/server/list.go and pkg/drivers/generic/generic.go:
+ * - Before 0.16.3, a range must end at the end of a directory, and matches with SQL's LIKE, so it can return other
+ *   keys.
  * - Before 0.14, it omits its first key, and there is no `keys_only`.
  * - Keys are in the order of the database's collation.
- * Therefore this lists the smallest directory around a range, and answers from that list. Keys that do not begin with a slash are kine's own.
+ * Therefore this lists the smallest directory around a range, and answers from that list. Keys that do not begin with a
+ * slash are kine's own.
  */
 import { LRUCache } from 'lru-cache';
 import { bytesFromText, compareBytes, emptyBytes, equalBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
@@ -68,14 +70,15 @@ export class KineReader implements KeyspaceReader {
 
   /**
    * Answers all requests at the same revision.
-   * @throws {EtcdscopeError} `call.unsupported` with the fact `limit` for a directory with too many keys, and the errors of the calls.
+   * @throws {EtcdscopeError} `call.unsupported` with the fact `limit` for a directory with too many keys, and the
+   * errors of the calls.
    */
   async ranges(requests: readonly RangeRequest[], { signal }: CallOptions = {}): Promise<readonly RangeResult[]> {
     const current = await this.revision({ signal });
     const results: RangeResult[] = [];
     for (const request of requests) {
       const reading = { revision: request.revision || current, signal };
-      const all = await (request.rangeEnd ? this.keysIn(request, reading) : this.get(request.key, reading));
+      const all = request.rangeEnd ? await this.keysIn(request, reading) : await this.get(request.key, reading);
       const chosen = request.countOnly ? [] : all.slice(0, request.limit || undefined);
       let keyValues: readonly KeyValue[] = chosen;
       if (request.keysOnly) {
@@ -145,7 +148,8 @@ export class KineReader implements KeyspaceReader {
    * @param wanted Consecutive keys of a listing.
    */
   private async withValues(wanted: readonly KeyValue[], reading: Reading): Promise<readonly KeyValue[]> {
-    const [first, last] = [wanted[0], wanted.at(-1)];
+    const first = wanted[0];
+    const last = wanted.at(-1);
     if (!first || !last) {
       return [];
     }
@@ -165,15 +169,21 @@ export class KineReader implements KeyspaceReader {
     }
     const keyValues: KeyValue[] = [];
     for (const each of wanted) {
-      // A key that the pages have missed is read separately: the first key before kine 0.14, and keys that the collation sorts elsewhere.
+      // A key that the pages have missed is read separately: the first key before kine 0.14, and keys that the
+      // collation sorts elsewhere.
       const read = found.get(latin1FromBytes(each.key));
-      keyValues.push(...(read ? [read] : await this.get(each.key, reading)));
+      if (read) {
+        keyValues.push(read);
+      } else {
+        keyValues.push(...(await this.get(each.key, reading)));
+      }
     }
     return keyValues;
   }
 
   /**
-   * Yields the keys of a directory in the order of the database. A page can begin with the last key of the previous one.
+   * Yields the keys of a directory in the order of the database. A page can begin with the last key of the previous
+   * one.
    * @param values The number of keys of a page with values; undefined if they are not required.
    */
   private async *pages(
@@ -226,8 +236,8 @@ export function directoryAround({ key, rangeEnd = key }: KeyRange): Uint8Array {
 }
 
 /**
- * Converts kine's metadata to etcd's. kine does not count writes, so the version is known only for a new key. Its lease field holds a TTL,
- * not a lease id.
+ * Converts kine's metadata to etcd's. kine does not count writes, so the version is known only for a new key. Its lease
+ * field holds a TTL, not a lease id.
  */
 export function asInEtcd<State extends Pick<KeyValue, 'createRevision' | 'modRevision'>>(state: State) {
   return { ...state, version: state.createRevision === state.modRevision ? 1n : 0n, lease: 0n };

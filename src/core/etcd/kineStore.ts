@@ -34,8 +34,8 @@ export class KineStore extends EtcdStore {
   }
 
   /**
-   * Watches a range. Older versions of kine watch only a directory or one key, and replay their whole history if there is no start
-   * revision. No version filters events (k3s-io/kine, pkg/server/watch.go).
+   * Watches a range. Older versions of kine watch only a directory or one key, and replay their whole history if there
+   * is no start revision. No version filters events (k3s-io/kine, pkg/server/watch.go).
    */
   override async *watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {
     const { rangeEnd, signal, onlyDeletions, previous } = options;

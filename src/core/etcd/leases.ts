@@ -97,7 +97,8 @@ export class Leases {
   async grant(seconds: number, options: CallOptions = {}): Promise<bigint> {
     this.checkWritable('grantLease');
     const client = await this.client({ ...options, isWrite: true, maxResponseBytes: maxLeaseBytes });
-    // Not an id of etcd's choice, so that the lease can be found if the response is lost. It is a positive 64-bit number.
+    // Not an id of etcd's choice, so that the lease can be found if the response is lost. It is a positive 64-bit
+    // number.
     const id = BigInt.asUintN(63, randomBytes(8).readBigUInt64LE()) || 1n;
     const send = async () => {
       const { ID } = await client.leaseGrant({ ID: String(id), TTL: seconds });

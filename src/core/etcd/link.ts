@@ -1,10 +1,19 @@
-/** On a narrow link, a response waits behind the data of other calls, and so does the answer to a ping. The bytes that arrive show life. */
+/**
+ * On a narrow link, a response waits behind the data of other calls, and so does the answer to a ping. The bytes that
+ * arrive show life.
+ */
 
 import type { Socket } from 'node:net';
 
-/** Milliseconds between two pings. etcd refuses pings less than 5 s apart (etcd-io/etcd, server/embed/config.go, DefaultGRPCKeepAliveMinTime). */
+/**
+ * Milliseconds between two pings. etcd refuses pings less than 5 s apart (etcd-io/etcd, server/embed/config.go,
+ * DefaultGRPCKeepAliveMinTime).
+ */
 export const pingInterval = 10_000;
-/** A member that hangs is given up 5 s after a ping. These are counted and not timed, because a busy process reads nothing either. */
+/**
+ * A member that hangs is given up 5 s after a ping. These are counted and not timed, because a busy process reads
+ * nothing either.
+ */
 const maxSilentSeconds = 15;
 
 /** More than pings and progress reports, and less than any link that can be worked with. */
@@ -24,7 +33,10 @@ export class Link {
   /** @param findSocket Returns undefined until there is one. */
   constructor(private readonly findSocket: () => Socket | undefined) {}
 
-  /** Notes a call. While there is one, a socket that stays silent is destroyed. Returns a function for the end of the call. */
+  /**
+   * Notes a call. While there is one, a socket that stays silent is destroyed. Returns a function for the end of the
+   * call.
+   */
   beginCall(): () => void {
     if (this.calls++ === 0) {
       this.silentSeconds = 0;

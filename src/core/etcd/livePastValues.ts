@@ -1,6 +1,6 @@
 /**
- * Counts the values in a live cluster that were replaced or deleted but are still stored. A compaction removes them. etcd
- * has no call to list them: they are the keys at the compacted revision, and all events after it.
+ * Counts the values in a live cluster that were replaced or deleted but are still stored. A compaction removes them.
+ * etcd has no call to list them: they are the keys at the compacted revision, and all events after it.
  */
 import { startsWithBytes } from '../base/bytes';
 import { hasCode } from '../base/errors';

@@ -21,10 +21,10 @@ const pauseMilliseconds = 250;
 const maxSends = 3;
 
 /**
- * Sends a write. If its response is lost, for example because the connection broke, reads back whether it was carried out, and sends it
- * again if it was not.
- * @throws the error of the lost response, with fact `outcome: 'unknown'`, if the cluster does not respond in time, or if it no longer
- * knows what happened.
+ * Sends a write. If its response is lost, for example because the connection broke, reads back whether it was carried
+ * out, and sends it again if it was not.
+ * @throws the error of the lost response, with fact `outcome: 'unknown'`, if the cluster does not respond in time, or
+ * if it no longer knows what happened.
  */
 export async function sendOnce<Result>(
   { send, find, isDone = () => true }: RepeatableWrite<Result>,

@@ -6,8 +6,8 @@ export interface GuardedWrite {
   /** The mod revision that the key must have; 0n if it must not exist. */
   readonly expectedModRevision: bigint;
   /**
-   * The value of the key at that revision, byte for byte as it is stored. Pass it whenever it was read: a cluster that was set up again
-   * can have the same revisions with different values.
+   * The value of the key at that revision, byte for byte as it is stored. Pass it whenever it was read: a cluster that
+   * was set up again can have the same revisions with different values.
    */
   readonly expectedValue?: Uint8Array | undefined;
   /** Absent to delete the key. */
@@ -25,7 +25,8 @@ export interface LostWrite {
   /** True if the caller reports the outcome of each key itself: `EtcdStore.writeTogether`. */
   readonly isReported?: boolean;
   /**
-   * Returns the revision of the write if it was carried out, and how many keys it deleted; undefined if it was not, or not yet.
+   * Returns the revision of the write if it was carried out, and how many keys it deleted; undefined if it was not, or
+   * not yet.
    * @throws any error of reading; `revision.compacted` and `key.tooMany` if this can no longer be found out.
    */
   find(options?: CallOptions): Promise<{ readonly revision: bigint; readonly deleted?: number } | undefined>;

@@ -170,7 +170,7 @@ export class MemberChannel {
     this.hangUp();
     const { transport } = this.options;
     try {
-      return await (transport ? this.connectThrough(transport) : this.dial(this.endpoint));
+      return transport ? await this.connectThrough(transport) : await this.dial(this.endpoint);
     } catch (error) {
       throw this.closing.signal.aborted ? this.closedError() : error;
     }
@@ -290,7 +290,8 @@ function createClient(
     // The number of bytes in flight. With HTTP/2's default of 64 KiB, a large response over a connection with high
     // latency would wait for a round trip after each 64 KiB. Each stream that its consumer pauses can buffer this much.
     'grpc-node.flow_control_window': 16 * 1024 * 1024,
-    // A ping makes a living member send bytes. `Link` judges those, because gRPC would give up on an answer that waits behind data.
+    // A ping makes a living member send bytes. `Link` judges those, because gRPC would give up on an answer that waits
+    // behind data.
     'grpc.keepalive_time_ms': pingInterval,
     'grpc.keepalive_timeout_ms': 2 ** 31 - 1,
     'grpc.initial_reconnect_backoff_ms': 250,

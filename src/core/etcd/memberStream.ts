@@ -22,8 +22,8 @@ export interface MemberStream {
 }
 
 /**
- * Opens the call on a client that is ready. This bypasses the stream wrapper of gRPC's client, which reads up to sixteen
- * messages ahead of its consumer, each of which can have the maximum message size.
+ * Opens the call on a client that is ready. This bypasses the stream wrapper of gRPC's client, which reads up to
+ * sixteen messages ahead of its consumer, each of which can have the maximum message size.
  */
 export function openMemberStream(client: Client, call: StreamCall): MemberStream {
   let isOver = false;

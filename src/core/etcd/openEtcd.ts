@@ -23,7 +23,9 @@ import type { Transport } from './transport';
 export interface EtcdOptions extends CallOptions {
   /** One or more members of one cluster, as `http(s)://host:port`. */
   readonly endpoints: readonly string[];
-  /** The `--listen-metrics-urls` of the members, in any order. They are asked if a client port does not serve metrics. */
+  /**
+   * The `--listen-metrics-urls` of the members, in any order. They are asked if a client port does not serve metrics.
+   */
   readonly metricsEndpoints?: readonly string[] | undefined;
   readonly tls?: TlsOptions;
   /** Leads to the members, if this machine cannot dial them. The caller closes it. */
@@ -39,7 +41,10 @@ export interface EtcdOptions extends CallOptions {
    * `cluster.replaced` is thrown.
    */
   readonly history?: HistoryMark;
-  /** The set that becomes `etcdPrefixes` of the store, so that it outlasts the connection. The usual prefixes are added to it. */
+  /**
+   * The set that becomes `etcdPrefixes` of the store, so that it outlasts the connection. The usual prefixes are added
+   * to it.
+   */
   readonly etcdPrefixes?: Set<string>;
   /** Gets the version of the member that answers, if it reports one. Asking now saves a round trip. */
   readonly onVersion?: (version: string) => void;
@@ -52,8 +57,9 @@ const maxMetricsMilliseconds = 1500;
 const defaultMostReceivedBytes = 64 * 1024 * 1024;
 
 /**
- * Opens a cluster: checks the options, then that a member responds, is an etcd server, and accepts the user. Also opens a
- * cluster without a leader, unless a password must be checked: the data that can still be read is especially important then.
+ * Opens a cluster: checks the options, then that a member responds, is an etcd server, and accepts the user. Also opens
+ * a cluster without a leader, unless a password must be checked: the data that can still be read is especially
+ * important then.
  *
  * @throws {EtcdscopeError} `configuration.invalid` and `tls.…` for invalid options, before any connection is opened;
  * `connection.…`, `tls.…`, `auth.…` for problems with the cluster; `cluster.replaced`; `cancelled`.
@@ -126,7 +132,10 @@ async function explainTimeout(error: unknown, access: MemberAccess, signal: Abor
     : error;
 }
 
-/** Returns a more precise error if the endpoint does not speak gRPC, but etcd answers there over HTTP, as behind `proxy_pass` of nginx. */
+/**
+ * Returns a more precise error if the endpoint does not speak gRPC, but etcd answers there over HTTP, as behind
+ * `proxy_pass` of nginx.
+ */
 async function blockedGrpc(
   error: unknown,
   endpoints: readonly Endpoint[],
@@ -149,13 +158,16 @@ async function blockedGrpc(
     : new EtcdscopeError('connection.noGrpc', { endpoint: endpoint.url, version });
 }
 
-/** Sends the smallest request that only etcd can answer, and that a member answers without consulting the other members. */
+/**
+ * Sends the smallest request that only etcd can answer, and that a member answers without consulting the other members.
+ */
 async function checkAnswer(cluster: Cluster, timeoutMilliseconds: number, signal: AbortSignal | undefined) {
   const question = { key: new Uint8Array([0]), countOnly: true, isSerializable: true };
   try {
     await cluster.call(rangeMethod, question, { timeoutMilliseconds, signal });
   } catch (error) {
-    // kine refuses serializable reads, and lists one member with its name (k3s-io/kine, pkg/server/kv.go and cluster.go).
+    // kine refuses serializable reads, and lists one member with its name (k3s-io/kine, pkg/server/kv.go and
+    // cluster.go).
     if (hasCode(error, 'call.unsupported')) {
       const list = await cluster
         .call(memberListMethod, undefined, { timeoutMilliseconds, signal })

@@ -5,12 +5,15 @@ import type { RangeRequest, RangeResult } from '../base/keyValue';
 export const maxOperations = 128;
 
 /**
- * The maximum number of ranges that are read in several transactions if their values exceed a response. A cluster can permit values of any
- * size (--max-request-bytes).
+ * The maximum number of ranges that are read in several transactions if their values exceed a response. A cluster can
+ * permit values of any size (--max-request-bytes).
  */
 const maxSplit = 16;
 
-/** The number of operations that a cluster accepts in one transaction. It does not report that, so this learns it from refusals. */
+/**
+ * The number of operations that a cluster accepts in one transaction. It does not report that, so this learns it from
+ * refusals.
+ */
 export class OperationLimit {
   private max = maxOperations;
 
@@ -32,7 +35,10 @@ export class OperationLimit {
     }
   }
 
-  /** Reads ranges at one revision: in one transaction, or in several if the server refuses their number or the values are too large. */
+  /**
+   * Reads ranges at one revision: in one transaction, or in several if the server refuses their number or the values
+   * are too large.
+   */
   async read(
     requests: readonly RangeRequest[],
     send: (some: readonly RangeRequest[]) => Promise<readonly RangeResult[]>,

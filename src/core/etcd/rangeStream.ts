@@ -8,8 +8,8 @@ import { ServerStream } from './serverStream';
 const rangeStreamPath = '/etcdserverpb.KV/RangeStream';
 
 /**
- * Yields the keys of a range, 10 at first and up to 1.5 MB later (etcd-io/etcd, server/etcdserver/v3_server.go, RangeStream). Ends early if
- * the member is too old for this request, or fails: see `KeyspaceReader.stream`.
+ * Yields the keys of a range, 10 at first and up to 1.5 MB later (etcd-io/etcd, server/etcdserver/v3_server.go,
+ * RangeStream). Ends early if the member is too old for this request, or fails: see `KeyspaceReader.stream`.
  */
 export async function* streamRange(
   cluster: Cluster,

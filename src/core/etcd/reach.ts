@@ -41,11 +41,10 @@ const maxRefusalBytes = 2000;
 /**
  * Resolves if the endpoint responds and its certificate, if any, is trusted for it.
  *
- * @throws {EtcdscopeError} a `connection.…` or `tls.…` code; facts `endpoint` and, if applicable, `stage` (`tcp`, `tls`,
- * `http2`), `isAccepted` (set if the server is silent after it has accepted the connection),
- * `reason` (the code of the system or of OpenSSL), those of `findDistrust` and `findClientFlaws`, `alert`,
- * `answer` (`http1`, `noHttp2`, `closed`, `closedAfterHandshake`, `mayRequireCertificate`, `unknown`);
- * `cancelled` if the signal fires.
+ * @throws {EtcdscopeError} a `connection.…` or `tls.…` code; facts `endpoint` and, if applicable, `stage` (`tcp`,
+ * `tls`, `http2`), `isAccepted` (set if the server is silent after it has accepted the connection), `reason` (the code
+ * of the system or of OpenSSL), those of `findDistrust` and `findClientFlaws`, `alert`, `answer` (`http1`, `noHttp2`,
+ * `closed`, `closedAfterHandshake`, `mayRequireCertificate`, `unknown`); `cancelled` if the signal fires.
  */
 export async function reach(endpoint: Target, tls: TlsMaterial, options: ReachOptions): Promise<void> {
   throwIfAborted(options.signal);
@@ -91,7 +90,8 @@ async function diagnose(
     return problem('tls.invalidCertificate', { reason: 'noDigitalSignature' });
   }
   if (tls.certificate && answer.stage === 'http2' && endpoint.isSecure && !answer.bytes?.length) {
-    // etcd does this for a revoked certificate, and for all if it cannot read its revocation list (client/pkg/transport/listener_tls.go).
+    // etcd does this for a revoked certificate, and for all if it cannot read its revocation list
+    // (client/pkg/transport/listener_tls.go).
     return problem('tls.other', { answer: 'closedAfterHandshake' });
   }
   if (endpoint.isSecure && answer.stage === 'tls') {
@@ -235,7 +235,10 @@ function alertProblem(
   return new EtcdscopeError('tls.other', { ...facts, answer, reason: cause?.code }, { cause });
 }
 
-/** Connects, sends the preface, and waits for the first bytes. A failed connection is an answer too. The socket is closed when this resolves. */
+/**
+ * Connects, sends the preface, and waits for the first bytes. A failed connection is an answer too. The socket is
+ * closed when this resolves.
+ */
 function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptions): Promise<Answer> {
   return new Promise(resolve => {
     let stage: Stage = 'tcp';

@@ -23,10 +23,10 @@ export interface ReadChecks {
 }
 
 /**
- * Ends a read as soon as waiting for it is pointless. A member that lost its leader takes 7 seconds by default to respond
- * (etcd-io/etcd, server/config/config.go, ReqTimeout), and one that hangs never responds.
- * @throws {EtcdscopeError} `cluster.noLeader`, `connection.timeout` with fact `stage: 'call'` for a member that does not
- * respond, and whatever the read throws.
+ * Ends a read as soon as waiting for it is pointless. A member that lost its leader takes 7 seconds by default to
+ * respond (etcd-io/etcd, server/config/config.go, ReqTimeout), and one that hangs never responds.
+ * @throws {EtcdscopeError} `cluster.noLeader`, `connection.timeout` with fact `stage: 'call'` for a member that does
+ * not respond, and whatever the read throws.
  */
 export async function readWhileAlive<Response>(
   { signal, needsLeader, canMove, ask }: ReadChecks,

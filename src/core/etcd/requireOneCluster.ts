@@ -5,9 +5,10 @@ import { memberListMethod } from './clusterMessages';
 import type { MemberChannel } from './memberChannel';
 
 /**
- * Checks that all hosts lead to the cluster that has just answered. A host that is down proves nothing. If the first answer of a host
- * comes only after the timeout, and is that of a different cluster, it closes the connection.
- * @throws {EtcdscopeError} `connection.tunnelRefused` with reason `otherCluster` and the two hosts in `target`; `cancelled`.
+ * Checks that all hosts lead to the cluster that has just answered. A host that is down proves nothing. If the first
+ * answer of a host comes only after the timeout, and is that of a different cluster, it closes the connection.
+ * @throws {EtcdscopeError} `connection.tunnelRefused` with reason `otherCluster` and the two hosts in `target`;
+ * `cancelled`.
  */
 export async function requireOneCluster(
   cluster: Cluster,

@@ -4,7 +4,10 @@ import tls from 'node:tls';
 import { readTextFile } from '../base/textFile';
 import { certificateBlocks, maxPemBytes } from './tlsMaterial';
 
-/** Where distributions keep their authorities, as Go and thus etcdctl search them (golang/go, src/crypto/x509/root_linux.go). */
+/**
+ * Where distributions keep their authorities, as Go and thus etcdctl search them (golang/go,
+ * src/crypto/x509/root_linux.go).
+ */
 const bundles = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -19,8 +22,8 @@ const folders = ['/etc/ssl/certs', '/etc/pki/tls/certs'];
 const maxFiles = 2000;
 
 /**
- * Returns what a connection without a CA file trusts, in PEM format: the authorities of the system, and those of `NODE_EXTRA_CA_CERTS`. A file
- * that cannot be read adds nothing.
+ * Returns what a connection without a CA file trusts, in PEM format: the authorities of the system, and those of
+ * `NODE_EXTRA_CA_CERTS`. A file that cannot be read adds nothing.
  */
 export async function readSystemAuthorities(): Promise<Buffer> {
   const hasStore = process.platform === 'win32' || process.platform === 'darwin';
@@ -31,13 +34,19 @@ export async function readSystemAuthorities(): Promise<Buffer> {
   return Buffer.from([...distinct.values()].join('\n'));
 }
 
-/** Node reads the stores of macOS and Windows since 22.15, but those lack the public authorities that the system fetches on demand. */
+/**
+ * Node reads the stores of macOS and Windows since 22.15, but those lack the public authorities that the system fetches
+ * on demand.
+ */
 async function readStore(): Promise<readonly string[]> {
   const { getCACertificates } = tls as { readonly getCACertificates?: (type: 'system') => readonly string[] };
   return [...tls.rootCertificates, ...(getCACertificates?.('system') ?? []), await readText(process.env.SSL_CERT_FILE)];
 }
 
-/** The authorities that come with Node are omitted, because an administrator can have removed some of them from the system. */
+/**
+ * The authorities that come with Node are omitted, because an administrator can have removed some of them from the
+ * system.
+ */
 async function readLikeGo(): Promise<readonly string[]> {
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: folderList } = process.env;
   const bundleTexts = await Promise.all((file ? [file] : bundles).map(readText));

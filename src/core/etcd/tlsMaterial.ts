@@ -32,8 +32,9 @@ export const maxPemBytes = 4 * 1024 * 1024;
 /**
  * Checks TLS options and decrypts the key.
  * @throws {EtcdscopeError} `tls.badCertificateFile` with facts `field` (`ca`, `certificate`, `key`) and `reason`
- * (`noCertificate`, `noKey`, `unreadable`, `missing`, `tooLarge`, `weak`); `tls.badPassphrase` with fact `missing`, true if no
- * passphrase was given; `tls.keyMismatch` with fact `subject`, and `reason` `order` if a later certificate of the file matches.
+ * (`noCertificate`, `noKey`, `unreadable`, `missing`, `tooLarge`, `weak`); `tls.badPassphrase` with fact `missing`,
+ * true if no passphrase was given; `tls.keyMismatch` with fact `subject`, and `reason` `order` if a later certificate
+ * of the file matches.
  */
 export function checkTlsMaterial(options: TlsOptions): TlsMaterial {
   const ca = options.ca === undefined ? undefined : pem(options.ca, 'ca');

@@ -8,8 +8,8 @@ const learnerRefusal = 'etcdserver: rpc not supported for learner';
 const maxServerCharacters = 1000;
 
 /**
- * The messages of etcd (etcd-io/etcd, api/v3rpc/rpctypes/error.go), identical in 3.4 and 3.5. For a snapshot, 3.4 returns
- * those of its auth package instead (auth/store.go).
+ * The messages of etcd (etcd-io/etcd, api/v3rpc/rpctypes/error.go), identical in 3.4 and 3.5. For a snapshot, 3.4
+ * returns those of its auth package instead (auth/store.go).
  */
 const codeByMessage: readonly (readonly [RegExp, ErrorCode])[] = [
   [/^etcdserver: mvcc: required revision has been compacted/, 'revision.compacted'],
@@ -77,8 +77,8 @@ const codeByStatus: Readonly<Partial<Record<status, ErrorCode>>> = {
 };
 
 /**
- * Translates an error of gRPC to one of our codes. If the code alone does not say enough, fact `status` is the status of
- * gRPC, and fact `server` the message if it is one of {@link keptMessages}.
+ * Translates an error of gRPC to one of our codes. If the code alone does not say enough, fact `status` is the status
+ * of gRPC, and fact `server` the message if it is one of {@link keptMessages}.
  */
 export function translateError(error: ServiceError, facts: ErrorFacts): EtcdscopeError {
   const message = typeof error.details === 'string' ? error.details.slice(0, maxServerCharacters) : '';
@@ -95,7 +95,10 @@ export function translateError(error: ServiceError, facts: ErrorFacts): Etcdscop
   );
 }
 
-/** etcd lets gRPC accept this many bytes more than --max-request-bytes (etcd-io/etcd, server/config/config.go, grpcOverheadBytes). */
+/**
+ * etcd lets gRPC accept this many bytes more than --max-request-bytes (etcd-io/etcd, server/config/config.go,
+ * grpcOverheadBytes).
+ */
 const grpcOverheadBytes = 512 * 1024;
 
 /** Returns the facts about the limit that a message refers to. */
@@ -128,7 +131,10 @@ export function translateWords(words: string, facts: ErrorFacts): EtcdscopeError
   return new EtcdscopeError(code, { ...facts, ...(needsWords(code) && { server: keptMessage(message) }) });
 }
 
-/** Returns true if a member refused a call only because it is a learner. Nothing was changed, and a voting member can handle the call. */
+/**
+ * Returns true if a member refused a call only because it is a learner. Nothing was changed, and a voting member can
+ * handle the call.
+ */
 export function isLearnerRefusal(error: unknown): boolean {
   return hasCode(error, 'call.unsupported') && error.facts.server === learnerRefusal;
 }

@@ -1,4 +1,7 @@
-/** The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of each endpoint. */
+/**
+ * The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of
+ * each endpoint.
+ */
 import type { EtcdscopeError } from '../base/errors';
 import type { Endpoint } from './endpoint';
 

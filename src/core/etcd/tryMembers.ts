@@ -14,12 +14,15 @@ const electionPauseMilliseconds = 200;
 const dialMilliseconds = 1000;
 
 /**
- * The time, in milliseconds, for which a response that a quorum agreed on proves that the next write will not hang. It is
- * long enough for consecutive writes, and short enough that a member rarely hangs in between.
+ * The time, in milliseconds, for which a response that a quorum agreed on proves that the next write will not hang. It
+ * is long enough for consecutive writes, and short enough that a member rarely hangs in between.
  */
 const proofMilliseconds = 500;
 
-/** The order in which calls try the members: first the one that responded last, and at the end learners and those that did not respond. */
+/**
+ * The order in which calls try the members: first the one that responded last, and at the end learners and those that
+ * did not respond.
+ */
 export class MemberOrder {
   private order: readonly MemberChannel[];
   private proof: { readonly member: MemberChannel; readonly time: number } | undefined;
@@ -68,9 +71,9 @@ interface MemberTrial {
 }
 
 /**
- * Sends a call to the first member, and to the next ones if the call cannot take effect twice. If there is no leader, the
- * call is repeated until an election must be over. If a member is slow or hangs, the next one is tried, and it gets its
- * full time only if no other member responds.
+ * Sends a call to the first member, and to the next ones if the call cannot take effect twice. If there is no leader,
+ * the call is repeated until an election must be over. If a member is slow or hangs, the next one is tried, and it gets
+ * its full time only if no other member responds.
  * @param send `canMove` is true if the call can be abandoned as soon as its member stops responding.
  * @throws {EtcdscopeError} the most specific failure; `cluster.noLeader` has fact `unreachable`, the endpoints of the
  * members that could not be reached.

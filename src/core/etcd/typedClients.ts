@@ -79,7 +79,10 @@ function readHeader(header: IResponseHeader | null): ResponseHeader {
     : emptyHeader;
 }
 
-/** Provides the definitions that etcd3 reads from its .proto files, which only its connections have. This client never connects. */
+/**
+ * Provides the definitions that etcd3 reads from its .proto files, which only its connections have. This client never
+ * connects.
+ */
 class UndialedClient extends Etcd3 {
   definition(service: Service, name: string): Promise<Definition> {
     return this.pool.withConnection(service, ({ client }) => Reflect.get(client, name) as Definition);

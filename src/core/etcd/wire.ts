@@ -1,4 +1,7 @@
-/** The encoding that all messages share: protobuf, with 64-bit numbers as bigint and fields that can outlive their message. */
+/**
+ * The encoding that all messages share: protobuf, with 64-bit numbers as bigint and fields that can outlive their
+ * message.
+ */
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { EtcdscopeError } from '../base/errors';
 
@@ -10,7 +13,9 @@ export interface Method<Request, Response> {
   readonly path: string;
   /** True if sending the request twice could change the store twice. */
   readonly isWrite: boolean;
-  /** Returns the first key of a request whose response a quorum agrees on. Undefined if the member responds on its own. */
+  /**
+   * Returns the first key of a request whose response a quorum agrees on. Undefined if the member responds on its own.
+   */
   agreedKey?(request: Request): Uint8Array | undefined;
   /**
    * Returns the maximum size of a response, in bytes. Defaults to {@link defaultMaxResponseBytes}. The limit of the
@@ -20,7 +25,8 @@ export interface Method<Request, Response> {
   encode(request: Request): Uint8Array;
   /**
    * Decodes a response, up to what the request can have asked for.
-   * @throws {EtcdscopeError} `message.notAskedFor` for a response that has more; any other error for an invalid message.
+   * @throws {EtcdscopeError} `message.notAskedFor` for a response that has more; any other error for an invalid
+   * message.
    */
   decode(bytes: Uint8Array, request: Request): Response;
 }
@@ -91,7 +97,10 @@ interface Field<T> {
   read(reader: BinaryReader, before: T): T;
 }
 
-/** A field of which the last occurrence counts. If `initial` is undefined, a message without the field has no such property. */
+/**
+ * A field of which the last occurrence counts. If `initial` is undefined, a message without the field has no such
+ * property.
+ */
 export function field<T>(number: number, read: (reader: BinaryReader) => T, initial: T): Field<T> {
   return { number, initial: () => initial, read: reader => read(reader) };
 }
@@ -176,15 +185,18 @@ export function readCount(reader: BinaryReader): number {
 }
 
 /**
- * Reads the bytes of a field that the caller keeps. They are copied unless they make up more than half of the message, so
- * that keeping a key does not keep a page of values in memory, while a large value is not held twice.
+ * Reads the bytes of a field that the caller keeps. They are copied unless they make up more than half of the message,
+ * so that keeping a key does not keep a page of values in memory, while a large value is not held twice.
  */
 export function readBytesToKeep(reader: BinaryReader): Uint8Array {
   const view = reader.bytes();
   return view.length * 2 > view.buffer.byteLength ? view : view.slice();
 }
 
-/** The maximum size of a name, an address or a sentence, in bytes. The longest valid ones are addresses with a DNS name of 253. */
+/**
+ * The maximum size of a name, an address or a sentence, in bytes. The longest valid ones are addresses with a DNS name
+ * of 253.
+ */
 const maxTextBytes = 500;
 
 /** Reads text from a server that is displayed to users. Truncates it if it is longer than any valid text. */

@@ -38,8 +38,8 @@ interface Named {
 }
 
 /**
- * The maximum number of annotations. A plugin can use 32 kB of them, and their names are domain names (k8s.io/apiserver,
- * kmsv2/envelope.go).
+ * The maximum number of annotations. A plugin can use 32 kB of them, and their names are domain names
+ * (k8s.io/apiserver, kmsv2/envelope.go).
  */
 const maxAnnotations = 1024;
 

@@ -28,8 +28,8 @@ export interface KmsCallOptions {
 
 /**
  * All methods throw EtcdscopeError `encryption.kmsFailed` with facts `keyName`, `socket` and `reason`: `noSocket`,
- * `notASocket`, `denied`, `refused`, `timeout`, `notKms`, `badAnswer`, or `answer` with `status`, that of gRPC; `cancelled`
- * if the signal fires or the plugin was closed.
+ * `notASocket`, `denied`, `refused`, `timeout`, `notKms`, `badAnswer`, or `answer` with `status`, that of gRPC;
+ * `cancelled` if the signal fires or the plugin was closed.
  */
 export interface KmsPlugin {
   readonly socket: string;
@@ -50,8 +50,8 @@ const maxCalls = 8;
 const maxReceivedBytes = 64 * 1024;
 
 /**
- * The maximum number of cached results. Since Kubernetes 1.29, an API server has one seed for each of its starts. Before,
- * each write had its own key.
+ * The maximum number of cached results. Since Kubernetes 1.29, an API server has one seed for each of its starts.
+ * Before, each write had its own key.
  */
 const maxAnswers = 1000;
 
@@ -201,8 +201,8 @@ function factsOf(error: ServiceError): { readonly reason: string; readonly statu
 }
 
 /**
- * Returns an id that is equal for equal requests: a hash of everything that the plugin can base its result on, each part
- * with its length.
+ * Returns an id that is equal for equal requests: a hash of everything that the plugin can base its result on, each
+ * part with its length.
  */
 function requestId({ ciphertext, keyId, annotations }: KmsCiphertext): string {
   const hash = createHash('sha256');

@@ -21,7 +21,10 @@ export type WatchEnd = { readonly kind: 'flood' | 'refused' } | { readonly kind:
 
 /** Milliseconds without a message after which the member is asked for one. */
 const silentMilliseconds = 3000;
-/** Milliseconds without a message after which it is lost. A member that ignores the first question has been asked for its status by then. */
+/**
+ * Milliseconds without a message after which it is lost. A member that ignores the first question has been asked for
+ * its status by then.
+ */
 const maxSilence = 12_000;
 
 /** Nobody can read more than this, and polling then costs less than decoding every value. */
@@ -84,7 +87,10 @@ async function followSpan(
   return { kind: 'refused' };
 }
 
-/** Returns true for an error after which the store is of no use. Its connection gets a new one, and its views get new rows. */
+/**
+ * Returns true for an error after which the store is of no use. Its connection gets a new one, and its views get new
+ * rows.
+ */
 export function endsConnection(error: unknown): boolean {
   return hasCode(error, 'cluster.replaced', 'connection.closed');
 }

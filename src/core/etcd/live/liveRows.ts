@@ -1,9 +1,10 @@
 /**
- * Keeps what a view shows of some keys current, as client-go's informer does: it reads them at a revision, and then watches from there.
- * It keeps the cells that its caller makes of each value, and never the value.
+ * Keeps what a view shows of some keys current, as client-go's informer does: it reads them at a revision, and then
+ * watches from there. It keeps the cells that its caller makes of each value, and never the value.
  *
- * Whatever ends the watch has the same remedy: the keys are read again, and only the values with a new revision are fetched. History
- * is never replayed, because that delays the writes of the member. While the watch keeps ending, this becomes polling.
+ * Whatever ends the watch has the same remedy: the keys are read again, and only the values with a new revision are
+ * fetched. History is never replayed, because that delays the writes of the member. While the watch keeps ending, this
+ * becomes polling.
  */
 import type { Disposable } from '../../base/disposable';
 import { Emitter } from '../../base/emitter';
@@ -35,7 +36,10 @@ export interface RowChange<Cells> {
   readonly id: string;
   readonly before: LiveRow<Cells> | undefined;
   readonly after: LiveRow<Cells> | undefined;
-  /** True for a deletion that a read has found. The key can have changed before it, so `before` need not be its last state. */
+  /**
+   * True for a deletion that a read has found. The key can have changed before it, so `before` need not be its last
+   * state.
+   */
   readonly wasMissed?: boolean;
 }
 
@@ -57,7 +61,9 @@ export interface LiveRowsOptions<Cells> {
   readonly reader: KeyspaceReader;
   /** Absent if the keys cannot change. They are then read once. */
   readonly store?: Watchable | undefined;
-  /** Makes the cells of a key. They must not keep its value. That is empty, with `isValueMissing`, if it was not read. */
+  /**
+   * Makes the cells of a key. They must not keep its value. That is empty, with `isValueMissing`, if it was not read.
+   */
   summarize(stored: KeyValue, signal: AbortSignal): Cells | Promise<Cells>;
   /** Further keys get no row: see {@link LiveRows.isPartial}. */
   readonly maxRows: number;
@@ -75,11 +81,17 @@ export interface LiveScope {
   readonly listed?: ListedKeys | undefined;
 }
 
-/** Milliseconds between two polls. A poll that takes long waits `pollFactor` times as long, to spare the member and the link. */
+/**
+ * Milliseconds between two polls. A poll that takes long waits `pollFactor` times as long, to spare the member and the
+ * link.
+ */
 const minPollPause = 2000;
 const maxPollPause = 60_000;
 const pollFactor = 5;
-/** Milliseconds before a read that has failed is repeated. They double, and stay short if the cluster did not get the request. */
+/**
+ * Milliseconds before a read that has failed is repeated. They double, and stay short if the cluster did not get the
+ * request.
+ */
 const minRetryPause = 500;
 const maxOutagePause = 4000;
 /** A watch that has lasted this many milliseconds is started again at once. Otherwise, the time without one doubles. */
@@ -122,7 +134,9 @@ export class LiveRows<Cells> implements Disposable {
     return this.hasMoreKeys;
   }
 
-  /** Reads the keys of a scope, and keeps their rows current. Call it again after a pause, or with a different scope. */
+  /**
+   * Reads the keys of a scope, and keeps their rows current. Call it again after a pause, or with a different scope.
+   */
   follow(scope: LiveScope): void {
     this.run?.abort();
     this.run = new AbortController();

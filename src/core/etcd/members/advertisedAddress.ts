@@ -1,3 +1,4 @@
+import { presentItems } from '../../base/collections';
 import { isLoopback, isUnspecified } from '../../base/loopback';
 import { type Endpoint, parseEndpoints } from '../endpoint';
 import type { Transport } from '../transport';
@@ -15,8 +16,8 @@ export type UnusableAddress =
 const maxCharacters = 300;
 
 /**
- * Checks whether a client URL from the member list can be used from this machine. The list comes from the cluster and is
- * not trusted: a loopback address is used only if the connection itself uses one, and an unencrypted one only if the
+ * Checks whether a client URL from the member list can be used from this machine. The list comes from the cluster and
+ * is not trusted: a loopback address is used only if the connection itself uses one, and an unencrypted one only if the
  * connection does not use TLS.
  *
  * @param own The endpoints of the connection.
@@ -46,13 +47,14 @@ export function advertisedAddress(url: string, own: readonly Endpoint[]): Endpoi
 }
 
 /** kubeadm, k3s, RKE2 and Talos serve metrics without TLS on 2381 if clients use 2379, by default only on loopback. */
-const [usualClientPort, usualMetricsPort] = [2379, 2381];
+const usualClientPort = 2379;
+const usualMetricsPort = 2381;
 /** Since Talos 1.14, with the client certificate (siderolabs/talos, CHANGELOG.md). */
 const talosHttpPort = 2383;
 
 /**
- * Returns the addresses at which a member probably serves its metrics. None is returned that would make a connection with TLS read
- * unencrypted answers from the network.
+ * Returns the addresses at which a member probably serves its metrics. None is returned that would make a connection
+ * with TLS read unencrypted answers from the network.
  */
 export function usualMetricsAddresses(
   { host, port, socketPath, isSecure }: Endpoint,
@@ -60,11 +62,11 @@ export function usualMetricsAddresses(
   transport: Transport | undefined,
 ): readonly Endpoint[] {
   const isPermitted = isLoopback(host) || transport?.isPerMember || own.every(each => !each.isSecure);
-  const hosts = [...(isPermitted ? [host] : []), ...(transport && !transport.isPerMember ? ['127.0.0.1'] : [])];
+  const hosts = presentItems([isPermitted && host, transport && !transport.isPerMember && '127.0.0.1']);
   const inUrl = (name: string) => (name.includes(':') ? `[${name}]` : name);
-  const urls = [
+  const urls = presentItems([
     ...hosts.map(each => `http://${inUrl(each)}:${usualMetricsPort}`),
-    ...(isSecure ? [`https://${inUrl(host)}:${talosHttpPort}`] : []),
-  ];
+    isSecure && `https://${inUrl(host)}:${talosHttpPort}`,
+  ]);
   return port === usualClientPort && !socketPath ? urls.flatMap(url => parseEndpoints([url], false)) : [];
 }

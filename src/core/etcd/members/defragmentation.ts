@@ -3,8 +3,8 @@ import type { MemberCallOptions } from '../abort';
 import type { MemberAccess } from './memberAccess';
 
 /**
- * Returns true if the member at an endpoint says that it is defragmenting. It then answers neither a status nor a read, but still serves
- * /metrics (seen with etcd 3.5 and 3.6). False also if it serves none on its client port.
+ * Returns true if the member at an endpoint says that it is defragmenting. It then answers neither a status nor a read,
+ * but still serves /metrics (seen with etcd 3.5 and 3.6). False also if it serves none on its client port.
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function isDefragmenting(

@@ -9,9 +9,9 @@ import type { TlsMaterial } from '../tlsMaterial';
 import type { Target } from '../transport';
 
 /**
- * Returns the certificate that a member presents in a TLS handshake for HTTP/2, which gRPC uses. A port that serves only
- * gRPC (`--listen-client-http-urls` is set) refuses a handshake for HTTP/1. An expired certificate is returned too: its date is
- * the reason why the other requests fail.
+ * Returns the certificate that a member presents in a TLS handshake for HTTP/2, which gRPC uses. A port that serves
+ * only gRPC (`--listen-client-http-urls` is set) refuses a handshake for HTTP/1. An expired certificate is returned
+ * too: its date is the reason why the other requests fail.
  *
  * @throws {EtcdscopeError} `connection.…`, `tls.…`, `cancelled` after the signal fires.
  */
@@ -35,7 +35,8 @@ export interface PeerCertificate extends CertificateDetails {
 
 /** @throws {EtcdscopeError} as {@link readCertificate} does. */
 export async function readPeerCertificate(endpoint: Target, signal: AbortSignal): Promise<PeerCertificate | undefined> {
-  // Without the client certificate, which is not meant for this port. TLS 1.3 shows that of the server before it asks for one.
+  // Without the client certificate, which is not meant for this port. TLS 1.3 shows that of the server before it asks
+  // for one.
   const { certificate } = await shakeHands(endpoint, {}, signal);
   if (!certificate) {
     return undefined;
@@ -80,12 +81,18 @@ export function serverCertificate(socket: TLSSocket): CertificateDetails | undef
   return certificate && describeCertificate(certificate);
 }
 
-/** Returns the client certificate of a PEM file: the first one, before the intermediate ones. The file must have been checked. */
+/**
+ * Returns the client certificate of a PEM file: the first one, before the intermediate ones. The file must have been
+ * checked.
+ */
 export function clientCertificate(pem: Buffer): CertificateDetails {
   return describeCertificate(new X509Certificate(pem));
 }
 
-/** Translates Node's code of a failed connection to `connection.…`, or `tls.other` with fact `reason`. Our own errors pass. */
+/**
+ * Translates Node's code of a failed connection to `connection.…`, or `tls.other` with fact `reason`. Our own errors
+ * pass.
+ */
 export function httpProblem(endpoint: Target, cause: NodeJS.ErrnoException): EtcdscopeError {
   if (isEtcdscopeError(cause)) {
     return cause;

@@ -17,7 +17,10 @@ export interface HttpAnswer {
   readonly body: Buffer;
   /** The Date header in milliseconds since 1970, in whole seconds; absent if there is none. */
   readonly date?: number;
-  /** The local time in milliseconds since 1970, before the request was sent and after the response headers were received. */
+  /**
+   * The local time in milliseconds since 1970, before the request was sent and after the response headers were
+   * received.
+   */
   readonly sentAt: number;
   /** Milliseconds since 1970. */
   readonly answeredAt: number;
@@ -37,7 +40,10 @@ export interface HttpGetOptions {
 
 /** The maximum number of concurrent connections to one member. */
 const maxSockets = 4;
-/** The number of these connections to keep for later requests: a health check requests /metrics in parallel with its probes. */
+/**
+ * The number of these connections to keep for later requests: a health check requests /metrics in parallel with its
+ * probes.
+ */
 const maxKeptSockets = 2;
 
 /** In milliseconds. A connection keeps the certificate of its handshake, even after the member has renewed it. */
@@ -175,8 +181,9 @@ export class HttpReader {
 }
 
 /**
- * Starts a request on the route that gRPC takes. VS Code replaces `http.request` and `https.request` with functions that discard the agent
- * and use its proxy (microsoft/vscode-proxy-agent, createHttpPatch). The status of that proxy would pass for the answer of a member.
+ * Starts a request on the route that gRPC takes. VS Code replaces `http.request` and `https.request` with functions
+ * that discard the agent and use its proxy (microsoft/vscode-proxy-agent, createHttpPatch). The status of that proxy
+ * would pass for the answer of a member.
  */
 export function directRequest(
   options: (RequestOptions & { readonly agent: HttpAgent }) | SecureRequestOptions,

@@ -10,18 +10,24 @@ export interface Intermediary {
   /** The endpoint at which it listens. */
   readonly url: string;
   /**
-   * `grpcProxy` is `etcd grpc-proxy`, which also hides the member list. `callBalancer` chooses a member for each call, as `grpc_pass`
-   * of nginx does. `connectionBalancer` chooses one for each connection, as `etcd gateway` and a Service of Kubernetes do.
+   * `grpcProxy` is `etcd grpc-proxy`, which also hides the member list. `callBalancer` chooses a member for each call,
+   * as `grpc_pass` of nginx does. `connectionBalancer` chooses one for each connection, as `etcd gateway` and a Service
+   * of Kubernetes do.
    */
   readonly kind: 'grpcProxy' | 'callBalancer' | 'connectionBalancer';
   /** Set for a gRPC proxy with `--namespace`, whose keys are only a part of those in the cluster. */
   readonly hasNamespace?: true;
 }
 
-/** The calls that {@link Intermediaries} experiments with. The header of a member list names the member that has answered. */
+/**
+ * The calls that {@link Intermediaries} experiments with. The header of a member list names the member that has
+ * answered.
+ */
 export interface EndpointCalls {
   members(url: string, options: MemberCallOptions): Promise<Members>;
-  /** Absent behind a tunnel, because a connection that is closed can end a port forward (kubernetes/kubernetes#111825). */
+  /**
+   * Absent behind a tunnel, because a connection that is closed can end a port forward (kubernetes/kubernetes#111825).
+   */
   membersOverNewConnection?(url: string, options: MemberCallOptions): Promise<Members>;
   /** Counts the empty key in a transaction. */
   countEmptyKey(url: string, options: MemberCallOptions): Promise<unknown>;
@@ -34,8 +40,9 @@ interface Finding {
 }
 
 /**
- * The number of further calls, and of further connections, that must lead to the same member. A balancer that chooses among three members
- * at random passes with a probability of 1 %. One that always chooses the same member is as good as the address of that member.
+ * The number of further calls, and of further connections, that must lead to the same member. A balancer that chooses
+ * among three members at random passes with a probability of 1 %. One that always chooses the same member is as good as
+ * the address of that member.
  */
 const repetitions = 4;
 
@@ -46,8 +53,10 @@ export class Intermediaries {
   constructor(private readonly calls: EndpointCalls) {}
 
   /**
-   * Returns what is between this machine and the members at an endpoint; undefined if nothing is, or if that cannot be determined now.
-   * @param memberId The member that has just answered there. If it is a different one than before, the endpoint is examined again.
+   * Returns what is between this machine and the members at an endpoint; undefined if nothing is, or if that cannot be
+   * determined now.
+   * @param memberId The member that has just answered there. If it is a different one than before, the endpoint is
+   * examined again.
    * @throws {EtcdscopeError} `cancelled`; nothing else.
    */
   async at(url: string, options: MemberCallOptions, memberId?: bigint): Promise<Intermediary | undefined> {
@@ -98,7 +107,10 @@ export class Intermediaries {
     return { memberId };
   }
 
-  /** etcd refuses the empty key before it checks any permission. With a namespace before it, that key is no longer empty. */
+  /**
+   * etcd refuses the empty key before it checks any permission. With a namespace before it, that key is no longer
+   * empty.
+   */
   private async hasNamespace(url: string, options: MemberCallOptions): Promise<boolean> {
     try {
       await this.calls.countEmptyKey(url, options);
@@ -111,8 +123,8 @@ export class Intermediaries {
 }
 
 /**
- * Returns true for the answer of a gRPC proxy, which lists itself or all registered proxies, without ids and peer URLs (etcd-io/etcd,
- * server/proxy/grpcproxy/cluster.go).
+ * Returns true for the answer of a gRPC proxy, which lists itself or all registered proxies, without ids and peer URLs
+ * (etcd-io/etcd, server/proxy/grpcproxy/cluster.go).
  */
 export function isListOfProxies({ header, members }: Members): boolean {
   return (

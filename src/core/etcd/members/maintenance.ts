@@ -26,11 +26,11 @@ const maxResponseBytes = 64 * 1024;
 const testLeaseSeconds = 10;
 
 /**
- * Calls that change the cluster or one of its members. Each is sent to one member, once: never again after an error, and never to
- * a different member. They cannot be cancelled, because the member would continue.
+ * Calls that change the cluster or one of its members. Each is sent to one member, once: never again after an error,
+ * and never to a different member. They cannot be cancelled, because the member would continue.
  *
- * Each throws the same errors as calls of the store, with fact `outcome: 'unknown'` if the member may have done it, or may still
- * be doing it; `store.readOnly` before anything is sent.
+ * Each throws the same errors as calls of the store, with fact `outcome: 'unknown'` if the member may have done it, or
+ * may still be doing it; `store.readOnly` before anything is sent.
  */
 export class Maintenance {
   constructor(
@@ -39,10 +39,10 @@ export class Maintenance {
   ) {}
 
   /**
-   * Removes the revisions before this one from all members, except the last one of each key. Waits until this member has removed
-   * them from its database. The other members do so at the same time, each at its own pace.
-   * @throws {EtcdscopeError} `revision.compacted` if the cluster is already compacted to this revision, after the same wait;
-   * `revision.future`.
+   * Removes the revisions before this one from all members, except the last one of each key. Waits until this member
+   * has removed them from its database. The other members do so at the same time, each at its own pace.
+   * @throws {EtcdscopeError} `revision.compacted` if the cluster is already compacted to this revision, after the same
+   * wait; `revision.future`.
    */
   async compact(endpoint: string, revision: bigint, options: MaintenanceOptions): Promise<void> {
     const { keyValue } = await this.clients('compact', endpoint, options);
@@ -100,8 +100,8 @@ export class Maintenance {
   }
 
   /**
-   * Gives a learner a vote. `endpoint` is that of the leader: with authentication, some versions refuse it elsewhere (fixed in
-   * 3.5.28 and 3.6.6).
+   * Gives a learner a vote. `endpoint` is that of the leader: with authentication, some versions refuse it elsewhere
+   * (fixed in 3.5.28 and 3.6.6).
    * @throws {EtcdscopeError} `cluster.membersNotReady` if it has not caught up.
    */
   async promoteMember(endpoint: string, memberId: bigint, options: MaintenanceOptions): Promise<void> {

@@ -40,11 +40,14 @@ export interface HttpOptions extends MemberCallOptions {
 }
 
 /**
- * The maximum number of advertised addresses that one connection uses. A cluster should have at most seven members, and a health
- * check uses two addresses of each. A list that keeps changing must not turn this process into a port scanner.
+ * The maximum number of advertised addresses that one connection uses. A cluster should have at most seven members, and
+ * a health check uses two addresses of each. A list that keeps changing must not turn this process into a port scanner.
  */
 const maxAdvertisedAddresses = 16;
-/** The maximum size of a response from an advertised address: a malicious member list can make many of them respond at once. */
+/**
+ * The maximum size of a response from an advertised address: a malicious member list can make many of them respond at
+ * once.
+ */
 const maxBytesFromAdvertised = 16 * 1024 * 1024;
 
 /** The time to wait for the routes to all members, in milliseconds. */
@@ -58,8 +61,8 @@ export type MemberReader = Omit<MemberAccess, 'change'>;
 
 /**
  * Calls individual members, at the endpoints of the connection and at those that the members advertise, always with the
- * TLS settings and the token of the connection. Therefore an advertised address is used only if the token cannot reach a
- * server outside the cluster. Every call ends at its deadline, whatever the member does.
+ * TLS settings and the token of the connection. Therefore an advertised address is used only if the token cannot reach
+ * a server outside the cluster. Every call ends at its deadline, whatever the member does.
  *
  * Each call throws the same errors as those of the store, and `call.timeout` with fact `milliseconds`. Fact `endpoint`
  * names the member.
@@ -128,7 +131,8 @@ export class MemberAccess {
   }
 
   /**
-   * Sets up the routes to all members once, if the connection has a transport. That can take longer than the deadline of a call.
+   * Sets up the routes to all members once, if the connection has a transport. That can take longer than the deadline
+   * of a call.
    * @throws {EtcdscopeError} `cancelled`; nothing else.
    */
   async prepare(signal?: AbortSignal): Promise<void> {
@@ -290,8 +294,8 @@ export class MemberAccess {
   }
 
   /**
-   * Returns the certificate from an additional handshake, for a port that does not answer GET requests. Only for `https`
-   * endpoints.
+   * Returns the certificate from an additional handshake, for a port that does not answer GET requests. Only for
+   * `https` endpoints.
    */
   certificate(endpoint: string, options: MemberCallOptions): Promise<CertificateDetails | undefined> {
     const target = this.endpointOf(endpoint);
@@ -312,7 +316,9 @@ export class MemberAccess {
     );
   }
 
-  /** Returns the certificate at a peer URL. Undefined without TLS, and if {@link resolve} does not accept the address. */
+  /**
+   * Returns the certificate at a peer URL. Undefined without TLS, and if {@link resolve} does not accept the address.
+   */
   async peerCertificate(url: string, options: MemberCallOptions): Promise<PeerCertificate | undefined> {
     const target = url.startsWith('https:') ? this.advertised(url) : undefined;
     return typeof target === 'object'
@@ -344,8 +350,8 @@ export class MemberAccess {
   }
 
   /**
-   * Sends a call that changes the cluster or the member. In its errors, fact `outcome: 'unknown'` means that the member may have
-   * done it, or may still be doing it.
+   * Sends a call that changes the cluster or the member. In its errors, fact `outcome: 'unknown'` means that the member
+   * may have done it, or may still be doing it.
    */
   change<Request, Response>(
     endpoint: string,

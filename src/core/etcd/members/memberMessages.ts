@@ -34,7 +34,10 @@ const decodeAlarm = decoderOf<MemberAlarm>({
 });
 const decodeAlarms = decoderOf({ alarms: listField(2, reader => decodeAlarm(reader.bytes())) }, maxAlarms);
 
-/** AlarmRequest without an action is GET, for all members and all types. It goes through consensus, even though it only reads. */
+/**
+ * AlarmRequest without an action is GET, for all members and all types. It goes through consensus, even though it only
+ * reads.
+ */
 export const alarmListMethod: Method<void, readonly MemberAlarm[]> = {
   path: '/etcdserverpb.Maintenance/Alarm',
   isWrite: false,

@@ -13,22 +13,26 @@ interface Measurement {
   readonly elapsed: number;
 }
 
-/** Returns the milliseconds of a call without this process's other work, during which the answer may have been waiting. */
+/**
+ * Returns the milliseconds of a call without this process's other work, during which the answer may have been waiting.
+ */
 export function waitedSince(started: EventLoopUtilization): number {
   const { idle, active } = performance.eventLoopUtilization(started);
   return idle + Math.min(active, ownMilliseconds);
 }
 
 /**
- * Estimates the round trip of the link to each endpoint, from calls that a member answers from memory. The shortest of the last ones counts:
- * the others also include a handshake, a pause of the member, or other traffic. The time of a TCP handshake would be wrong behind a tunnel.
+ * Estimates the round trip of the link to each endpoint, from calls that a member answers from memory. The shortest of
+ * the last ones counts: the others also include a handshake, a pause of the member, or other traffic. The time of a TCP
+ * handshake would be wrong behind a tunnel.
  */
 export class RoundTrips {
   private readonly measurements = new Map<string, readonly Measurement[]>();
 
   /** Passes on the result of a call, and records its duration if it succeeds. */
   async time<Result>(endpoint: string, call: () => Promise<Result>): Promise<Result> {
-    const [started, utilization] = [performance.now(), performance.eventLoopUtilization()];
+    const started = performance.now();
+    const utilization = performance.eventLoopUtilization();
     const result = await call();
     const measurement = { elapsed: performance.now() - started, waited: waitedSince(utilization) };
     const earlier = this.measurements.get(endpoint) ?? [];

@@ -1,4 +1,7 @@
-/** The fields of a certificate that decide whether it is valid, and that `X509Certificate` does not show (RFC 5280, 4.1 and 4.2). */
+/**
+ * The fields of a certificate that decide whether it is valid, and that `X509Certificate` does not show (RFC 5280, 4.1
+ * and 4.2).
+ */
 
 import { type DerElement, derTags, readElements, readIdentifier, readSequence, requireContent } from './der';
 import {
@@ -198,7 +201,8 @@ function isStrongSignature(algorithm: DerElement | undefined): boolean {
   if (id !== rsaPss) {
     return strongSignature.test(id);
   }
-  // Go accepts only a mask with the same hash, and a salt as long as that hash. An omitted field means SHA-1 (RFC 4055, 3.1).
+  // Go accepts only a mask with the same hash, and a salt as long as that hash. An omitted field means SHA-1 (RFC 4055,
+  // 3.1).
   const [hash, mask, salt] = [tags.pssHash, tags.pssMask, tags.pssSalt].map(wanted => {
     const field = readSequence(parameters).find(({ tag }) => tag === wanted);
     return field && readElements(field.content)[0];

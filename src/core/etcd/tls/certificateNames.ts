@@ -1,6 +1,6 @@
 /**
- * Compares names as Go does (golang/go, src/crypto/x509/verify.go and constraints.go). Node's own comparison accepts the common name and
- * partial wildcards, and rejects a wildcard before a single label.
+ * Compares names as Go does (golang/go, src/crypto/x509/verify.go and constraints.go). Node's own comparison accepts
+ * the common name and partial wildcards, and rejects a wildcard before a single label.
  */
 
 import { BlockList, isIP } from 'node:net';
@@ -36,8 +36,8 @@ function matchesDomain(pattern: string, host: string): boolean {
 }
 
 /**
- * Returns true if the name constraints of an authority permit all names of a certificate below it. Constraints on email addresses and
- * URIs are not evaluated, so they permit no name of their kind.
+ * Returns true if the name constraints of an authority permit all names of a certificate below it. Constraints on email
+ * addresses and URIs are not evaluated, so they permit no name of their kind.
  */
 export function arePermitted(names: GeneralNames, authority: CertificateFields): boolean {
   const { permittedNames: permitted, excludedNames: excluded } = authority;

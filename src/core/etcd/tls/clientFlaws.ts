@@ -4,8 +4,8 @@ import { describeCertificate } from './certificateDetails';
 import { readCertificateFields } from './certificateFields';
 
 /**
- * Returns what a client certificate shows about the reason for its rejection: the facts `issuer` and, if they apply, `expiredAt`,
- * `validFrom` (if that is in the future) and `reason` (`notForClients`, `weakSignature`, `malformed`).
+ * Returns what a client certificate shows about the reason for its rejection: the facts `issuer` and, if they apply,
+ * `expiredAt`, `validFrom` (if that is in the future) and `reason` (`notForClients`, `weakSignature`, `malformed`).
  *
  * @param pem A file that `checkTlsMaterial` has accepted.
  */

@@ -18,8 +18,8 @@ export interface TlsConnection {
 }
 
 /**
- * Go's signature algorithms. BoringSSL does not offer P-521 and Ed25519 by default (ssl/extensions.cc), and `etcd --auto-tls` creates a
- * P-521 key.
+ * Go's signature algorithms. BoringSSL does not offer P-521 and Ed25519 by default (ssl/extensions.cc), and
+ * `etcd --auto-tls` creates a P-521 key.
  */
 const signatureAlgorithms = [
   'ecdsa_secp256r1_sha256',
@@ -70,7 +70,8 @@ export function connectUnverified({ target, tls, protocol, socket }: TlsConnecti
     servername: isIP(name) === 0 ? name : undefined,
     ALPNProtocols: protocol && [protocol],
     secureContext: loadSecureContext(tls),
-    // Node ignores this beside a context. It makes VS Code add no authorities (microsoft/vscode-proxy-agent, patchTlsConnect).
+    // Node ignores this beside a context. It makes VS Code add no authorities (microsoft/vscode-proxy-agent,
+    // patchTlsConnect).
     ca: [],
     // `findDistrust` replaces the verdict of the library.
     rejectUnauthorized: false,
@@ -78,8 +79,8 @@ export function connectUnverified({ target, tls, protocol, socket }: TlsConnecti
 }
 
 /**
- * Starts a handshake, and verifies the server at its end. If the server cannot be trusted, the socket is destroyed with an error of
- * {@link findDistrust} before any data is sent.
+ * Starts a handshake, and verifies the server at its end. If the server cannot be trusted, the socket is destroyed with
+ * an error of {@link findDistrust} before any data is sent.
  *
  * @param onVerified Use this instead of `secureConnect`, which also fires for a server that is not trusted.
  */

@@ -7,8 +7,8 @@ import type { Target } from '../transport';
 import { connectVerified } from './connectTls';
 
 /**
- * Secures the sockets of a gRPC client with {@link connectVerified}, if its endpoint uses TLS. gRPC shows its sockets only to a
- * `SecureConnector` (@grpc/grpc-js 1.14, transport.ts).
+ * Secures the sockets of a gRPC client with {@link connectVerified}, if its endpoint uses TLS. gRPC shows its sockets
+ * only to a `SecureConnector` (@grpc/grpc-js 1.14, transport.ts).
  */
 export class MemberCredentials extends ChannelCredentials {
   /** The error that ended the last TLS connection, which gRPC reports only as text. */

@@ -1,6 +1,6 @@
 /**
- * Rejects what Go's parser rejects and the TLS libraries overlook (golang/go, src/crypto/x509/parser.go). A malformed name constraint, for
- * example, would exclude nothing. Each function throws a `RangeError`.
+ * Rejects what Go's parser rejects and the TLS libraries overlook (golang/go, src/crypto/x509/parser.go). A malformed
+ * name constraint, for example, would exclude nothing. Each function throws a `RangeError`.
  */
 
 import { isUtf8 } from 'node:buffer';

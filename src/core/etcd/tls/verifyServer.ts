@@ -1,8 +1,10 @@
 /**
- * Verifies the certificate of a server by the rules of Go, which etcdctl and the API server follow (golang/go, src/crypto/x509/verify.go).
+ * Verifies the certificate of a server by the rules of Go, which etcdctl and the API server follow (golang/go,
+ * src/crypto/x509/verify.go).
  *
- * The TLS library still runs the handshake and checks each signature, but it cannot judge the chain. OpenSSL in Node and BoringSSL in the
- * desktop editor each reject chains that Go accepts, and accept some that Go rejects. Node also reports only the last of several errors.
+ * The TLS library still runs the handshake and checks each signature, but it cannot judge the chain. OpenSSL in Node
+ * and BoringSSL in the desktop editor each reject chains that Go accepts, and accept some that Go rejects. Node also
+ * reports only the last of several errors.
  */
 
 import { X509Certificate } from 'node:crypto';
@@ -34,7 +36,10 @@ export interface ExpectedServer {
   readonly endpoint: string;
   /** The name or address that the certificate must contain. */
   readonly host: string;
-  /** In PEM format. Each of these certificates is trusted, whether it is a root, an intermediate CA or that of the server. */
+  /**
+   * In PEM format. Each of these certificates is trusted, whether it is a root, an intermediate CA or that of the
+   * server.
+   */
   readonly ca: Buffer | undefined;
   readonly isSystemCa?: boolean | undefined;
 }
@@ -55,8 +60,9 @@ const knownCurves: readonly unknown[] = ['secp224r1', 'prime256v1', 'secp384r1',
  * Returns the reason why a server must not be trusted, or undefined if it can be.
  *
  * @param sent The certificates of the handshake, with that of the server first.
- * @returns `tls.unknownAuthority` (fact `reason`: `selfSigned`, `sameName`, `unknownIssuer`; `field`: `ca` if one was given), `tls.invalidCertificate` (`reason`: a
- * {@link CertificateFlaw}), `tls.wrongHost`, `tls.expired` or `tls.notYetValid`. The last two mean that everything else is in order.
+ * @returns `tls.unknownAuthority` (fact `reason`: `selfSigned`, `sameName`, `unknownIssuer`; `field`: `ca` if one was
+ * given), `tls.invalidCertificate` (`reason`: a {@link CertificateFlaw}), `tls.wrongHost`, `tls.expired` or
+ * `tls.notYetValid`. The last two mean that everything else is in order.
  */
 export function findDistrust(sent: readonly X509Certificate[], expected: ExpectedServer): EtcdscopeError | undefined {
   const { endpoint } = expected;
@@ -95,7 +101,10 @@ function readIfWellFormed(x509: X509Certificate): Certificate | undefined {
   }
 }
 
-/** The trusted certificates. Parsing all those of a system would block the process for about 100 ms, so they are searched as bytes. */
+/**
+ * The trusted certificates. Parsing all those of a system would block the process for about 100 ms, so they are
+ * searched as bytes.
+ */
 class Authorities {
   private readonly all: readonly Buffer[];
   private readonly bySubject = new Map<string, readonly Certificate[]>();

@@ -64,7 +64,11 @@ export class Replays {
       this.announce(Number(revisions));
     }
     const canSplit = status && rangeEnd && newest > startRevision && !isProxied && hasReliableProgress(status.version);
-    yield* canSplit ? splitReplay(this.watchWhole, { ...options, rangeEnd }, newest) : this.watchWhole(options);
+    if (canSplit) {
+      yield* splitReplay(this.watchWhole, { ...options, rangeEnd }, newest);
+    } else {
+      yield* this.watchWhole(options);
+    }
   }
 
   private announce(revisions: number): void {

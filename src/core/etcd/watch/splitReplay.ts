@@ -1,10 +1,12 @@
 /**
- * Replays a long history with less work for the server. etcd sends a watch that is behind 1,000 revisions in each pass, and each pass decodes
- * everything up to the newest revision under the lock of all writes (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers).
- * All watches share a pass, so eight ranges of keys need an eighth of the passes.
+ * Replays a long history with less work for the server. etcd sends a watch that is behind 1,000 revisions in each pass,
+ * and each pass decodes everything up to the newest revision under the lock of all writes (etcd-io/etcd,
+ * server/storage/mvcc/watchable_store.go, syncWatchers). All watches share a pass, so eight ranges of keys need an
+ * eighth of the passes.
  */
 
 import { compareBytes } from '../../base/bytes';
+import { presentItems } from '../../base/collections';
 import { throwIfUnexpected } from '../../base/errors';
 import { cutSpan, isInRange, isInSpans, type Span } from '../../keyspace/partition';
 import type { WatchEvent, WatchOptions, WatchUpdate } from './watchUpdate';
@@ -17,7 +19,9 @@ const revisionsOfPass = 1000;
 export const minSplitRevisions = 4 * revisionsOfPass;
 /** Each can buffer a flow-control window and a response. */
 const maxParts = 8;
-/** The values of one pass, in all parts together. The member holds them until they are read, with their earlier values. */
+/**
+ * The values of one pass, in all parts together. The member holds them until they are read, with their earlier values.
+ */
 const maxBytesOfPass = 48 * 1024 * 1024;
 /** The others wait for a part without events until it has asked for its progress. */
 const silentMilliseconds = 250;
@@ -54,18 +58,23 @@ export async function* splitReplay(
     delivered.add(updates.filter(isEvent));
     yield updates;
   }
-  // One watch also finishes an interrupted replay: the cause can be a server or a proxy that permits only a few streams.
+  // One watch also finishes an interrupted replay: the cause can be a server or a proxy that permits only a few
+  // streams.
   let isKnownLive = !isInterrupted;
   for await (const updates of watch({ ...options, startRevision: isInterrupted ? delivered.revision : newest + 1n })) {
     const fresh = updates
       .slice(isKnownLive && updates[0]?.type === 'live' ? 1 : 0)
       .filter(update => !(isEvent(update) && delivered.skip(update)));
     isKnownLive = false;
-    yield* fresh.length > 0 ? [fresh] : [];
+    if (fresh.length > 0) {
+      yield fresh;
+    }
   }
 }
 
-/** Counts the delivered events of the last revision in each span. Within a span, every watch has them in the same order. */
+/**
+ * Counts the delivered events of the last revision in each span. Within a span, every watch has them in the same order.
+ */
 class DeliveredEvents {
   private readonly counts = new Map<Span | undefined, number>();
 
@@ -154,7 +163,10 @@ interface Part {
   reached: bigint;
 }
 
-/** Yields the events of disjoint ranges up to a revision in their order, and at last that progress. Ends early with `reconnecting`. */
+/**
+ * Yields the events of disjoint ranges up to a revision in their order, and at last that progress. Ends early with
+ * `reconnecting`.
+ */
 async function* mergeWatches(
   watch: Watch,
   all: readonly WatchOptions[],
@@ -162,7 +174,7 @@ async function* mergeWatches(
 ): AsyncGenerator<readonly WatchUpdate[], void, undefined> {
   const ending = new AbortController();
   const parts = all.map((options): Part => {
-    const signal = AbortSignal.any([ending.signal, ...(options.signal ? [options.signal] : [])]);
+    const signal = AbortSignal.any(presentItems([ending.signal, options.signal]));
     const updates = watch({ ...options, silentMilliseconds, signal })[Symbol.asyncIterator]();
     return { updates, coming: askNext(updates), events: [], reached: options.startRevision ?? 0n };
   });

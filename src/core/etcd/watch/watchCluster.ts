@@ -1,4 +1,6 @@
-/** Watches a cluster through consecutive streams, so that the consumer receives one uninterrupted sequence of events. */
+/**
+ * Watches a cluster through consecutive streams, so that the consumer receives one uninterrupted sequence of events.
+ */
 import { type ErrorCode, type EtcdscopeError, isEtcdscopeError } from '../../base/errors';
 import { pause } from '../abort';
 import type { Cluster } from '../cluster';

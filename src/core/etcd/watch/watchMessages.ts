@@ -1,7 +1,7 @@
 /**
  * The messages of the Watch service. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto (WatchRequest,
- * WatchResponse) and api/mvccpb/kv.proto (Event). A million events are common, so an event is read in one pass, without a
- * separate reader.
+ * WatchResponse) and api/mvccpb/kv.proto (Event). A million events are common, so an event is read in one pass, without
+ * a separate reader.
  */
 
 import { emptyBytes } from '../../base/bytes';
@@ -35,8 +35,8 @@ const eventsField = 11;
 const minEventBytes = 7;
 
 /**
- * The tags at the beginning of each field: the field number, followed by three bits for the wire type, 2 for bytes and 0
- * for a number.
+ * The tags at the beginning of each field: the field number, followed by three bits for the wire type, 2 for bytes and
+ * 0 for a number.
  */
 const eventsTag = (eventsField << 3) | 2;
 const eventTags = { type: 1 << 3, keyValue: (2 << 3) | 2, previous: (3 << 3) | 2 } as const;
@@ -49,7 +49,9 @@ const keyValueTags = {
   lease: 6 << 3,
 } as const;
 
-/** The `watchId` of the response to a progress request, which applies to all watches of a stream (etcd 3.4 and newer). */
+/**
+ * The `watchId` of the response to a progress request, which applies to all watches of a stream (etcd 3.4 and newer).
+ */
 export const watchIdOfAll = -1n;
 
 /** A watch response without its events. */
@@ -58,7 +60,10 @@ export interface WatchAnswer {
   readonly watchId: bigint;
   readonly isCreated: boolean;
   readonly isCanceled: boolean;
-  /** Above 0n if the watch was canceled because its start revision was compacted. This is the oldest revision that is available. */
+  /**
+   * Above 0n if the watch was canceled because its start revision was compacted. This is the oldest revision that is
+   * available.
+   */
   readonly compactRevision: bigint;
   readonly cancelReason: string;
   /** True if the next message has more events of the same response, possibly of the same revision. */
@@ -67,8 +72,8 @@ export interface WatchAnswer {
 
 /**
  * @param isFragmented Lets the server split responses that are larger than etcd's request size limit. This takes time
- * that grows with the square of the number of events in a part, because the server measures the whole part again for each
- * event (etcd-io/etcd, server/etcdserver/api/v3rpc/watch.go, sendFragments): 100 µs per event for small ones.
+ * that grows with the square of the number of events in a part, because the server measures the whole part again for
+ * each event (etcd-io/etcd, server/etcdserver/api/v3rpc/watch.go, sendFragments): 100 µs per event for small ones.
  */
 export function encodeWatchCreate(
   options: Omit<WatchOptions, 'previous'> & { readonly previous?: boolean },
@@ -160,7 +165,10 @@ export class WatchResponseReader {
     return this.reader.pos >= this.reader.len;
   }
 
-  /** Returns the next events, up to a number of events or of bytes, whichever is reached first. Throws like the constructor. */
+  /**
+   * Returns the next events, up to a number of events or of bytes, whichever is reached first. Throws like the
+   * constructor.
+   */
   read(max: number, maxBytes: number): readonly WatchEvent[] {
     const { reader } = this;
     const end = Math.min(reader.len, reader.pos + maxBytes);

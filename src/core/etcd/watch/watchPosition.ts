@@ -3,15 +3,19 @@ import { EtcdscopeError } from '../../base/errors';
 import type { WatchEvent } from './watchUpdate';
 
 /**
- * The position of a watch across all its streams: where the next stream begins, and which of its events were already delivered.
+ * The position of a watch across all its streams: where the next stream begins, and which of its events were already
+ * delivered.
  *
  * etcd sends whole revisions in ascending order, and the events of a revision in the order in which they were written.
- * Only the parts of a large response can divide a revision, so at most one revision is partially delivered. For that one,
- * the last delivered key is stored. A new stream begins with the same revision again, and its events are skipped up to
- * that key. No key occurs twice in a revision.
+ * Only the parts of a large response can divide a revision, so at most one revision is partially delivered. For that
+ * one, the last delivered key is stored. A new stream begins with the same revision again, and its events are skipped
+ * up to that key. No key occurs twice in a revision.
  */
 export class WatchPosition {
-  /** The first revision with events that may not have been delivered. Undefined until a server reports its current revision. */
+  /**
+   * The first revision with events that may not have been delivered. Undefined until a server reports its current
+   * revision.
+   */
   private next: bigint | undefined;
   /** The last delivered key of revision `next`, if the revision was partially delivered. */
   private lastKeyOfPart: Uint8Array | undefined;

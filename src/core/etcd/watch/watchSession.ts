@@ -31,8 +31,9 @@ const maxBytesInBatch = 256 * 1024;
 const turnMilliseconds = 10;
 
 /**
- * The maximum number of revisions to replay with the previous state of the keys, if only recent events require it: about
- * as many as a server sends in two responses (etcd-io/etcd, server/storage/mvcc/watchable_store.go, watchBatchMaxRevs).
+ * The maximum number of revisions to replay with the previous state of the keys, if only recent events require it:
+ * about as many as a server sends in two responses (etcd-io/etcd, server/storage/mvcc/watchable_store.go,
+ * watchBatchMaxRevs).
  */
 const maxReplayedWithPrevious = 2000n;
 
@@ -51,15 +52,24 @@ export class WatchSession {
   private readonly position: WatchPosition;
   /** True if the watch signed in again since the last stream that the server accepted. */
   private hasSignedInAgain = false;
-  /** True if the stream was denied, and only a new token shows whether the user lacks the permission. This is not reported. */
+  /**
+   * True if the stream was denied, and only a new token shows whether the user lacks the permission. This is not
+   * reported.
+   */
   private isDenialDoubted = false;
   /** Set only on request, or after a response was too large: fragments take the server a long time. */
   private isFragmented: boolean;
   /** True if the stream must replay history and has not returned any of it yet. */
   private isBehind = false;
-  /** The revision up to which events are read without the previous state of their keys, although recent events must have it. */
+  /**
+   * The revision up to which events are read without the previous state of their keys, although recent events must have
+   * it.
+   */
   private bareUntil: bigint | undefined;
-  /** True during the change from one working stream to another, to start or stop reading previous states. This is not reported. */
+  /**
+   * True during the change from one working stream to another, to start or stop reading previous states. This is not
+   * reported.
+   */
   private isChangingStreams = false;
 
   constructor(
@@ -233,8 +243,8 @@ export class WatchSession {
   }
 
   /**
-   * After a restore, a watch would wait forever for a revision of the old history. The member that responds may only lag
-   * behind the others, so the history is checked with a response that a quorum agrees on.
+   * After a restore, a watch would wait forever for a revision of the old history. The member that responds may only
+   * lag behind the others, so the history is checked with a response that a quorum agrees on.
    */
   private async checkHistory(header: ResponseHeader): Promise<void> {
     const isUpToDate = this.cluster.history.isReachedBy(header);

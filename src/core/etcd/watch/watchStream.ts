@@ -14,7 +14,9 @@ const checkMilliseconds = 1000;
 export interface WatchStreamOptions extends Omit<WatchOptions, 'previous'> {
   readonly previous: boolean;
   readonly isFragmented: boolean;
-  /** The time without a message, in milliseconds, after which the member is checked. It has the same time to respond. */
+  /**
+   * The time without a message, in milliseconds, after which the member is checked. It has the same time to respond.
+   */
   readonly silentMilliseconds: number;
   /** The time that the member has to return its status. A replay asks early, while the member is at its busiest. */
   readonly answerMilliseconds: number;
@@ -105,7 +107,10 @@ export class WatchStream {
     }
   }
 
-  /** Returns the next message in the queue, if there is one. The previous message no longer counts toward the queue size. */
+  /**
+   * Returns the next message in the queue, if there is one. The previous message no longer counts toward the queue
+   * size.
+   */
   take(): Uint8Array | undefined {
     const message = this.waiting.shift();
     this.heldBytes -= this.takenBytes;
@@ -179,8 +184,8 @@ export class WatchStream {
   /**
    * Sends a status request. A server does not answer progress requests while the watch reads old revisions or waits for
    * its first one, and some versions not even after that (etcd-io/etcd, server/storage/mvcc/watchable_store.go,
-   * progressIfSync, and pull 17566). Any response on the same connection shows that the member is alive. Without one, the
-   * stream ends.
+   * progressIfSync, and pull 17566). Any response on the same connection shows that the member is alive. Without one,
+   * the stream ends.
    */
   private async askAgain(stream: ClusterStream): Promise<void> {
     this.isAskingAgain = true;

@@ -50,7 +50,10 @@ export interface WatchOptions extends KeyRange, CallOptions {
    * speed of a long replay. `recent` omits it for events before the start of a stream if there are many.
    */
   readonly previous?: boolean | 'recent';
-  /** The parts of the range that are needed of its history: disjoint, and in key order. The past events of other keys can be omitted. */
+  /**
+   * The parts of the range that are needed of its history: disjoint, and in key order. The past events of other keys
+   * can be omitted.
+   */
   readonly within?: readonly Span[] | undefined;
   /** True if the caller stops after the first events, so that a start far in the past is not worth a warning. */
   readonly isBrief?: boolean;
@@ -59,8 +62,8 @@ export interface WatchOptions extends KeyRange, CallOptions {
   /** Returns no puts. The server filters them, so their values are not sent. */
   readonly onlyDeletions?: boolean;
   /**
-   * The time without an event, in milliseconds, after which the member is asked for its progress. Defaults to the timeout
-   * of the connection. For a watch that ends at a known revision.
+   * The time without an event, in milliseconds, after which the member is asked for its progress. Defaults to the
+   * timeout of the connection. For a watch that ends at a known revision.
    */
   readonly silentMilliseconds?: number;
   /** True if the server can report progress shortly before the events up to it, which must not be skipped then. */
