@@ -82,9 +82,9 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
 }
 
 /**
- * Finds out whether members count different revisions for the same writes. A member that only lags catches up before it answers a
- * linearizable read, so a revision below one that was seen before is proof. Hashes miss this: up to the lowest revision they can be
- * equal, and usually the other members have compacted it (etcd-io/etcd#13766).
+ * Finds out whether members count different revisions for the same writes. A member that only lags catches up before it
+ * answers a linearizable read, so a revision below one that was seen before is proof. Hashes miss this: up to the
+ * lowest revision they can be equal, and usually the other members have compacted it (etcd-io/etcd#13766).
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function findRevisionGap(
@@ -149,7 +149,8 @@ export async function authenticationFacts(
   if (/^auth\./.test(asked.problem.code)) {
     return known({ isEnabled: true });
   }
-  // Members before 3.5 do not report it. But clients with neither password nor certificate can read only if it is disabled.
+  // Members before 3.5 do not report it. But clients with neither password nor certificate can read only if it is
+  // disabled.
   if (memberAccess.hasClientCertificate || asked.problem.code === 'call.timeout') {
     return { problem: asked.problem };
   }

@@ -26,24 +26,32 @@ import { alarmType } from './members/statusAlarms';
 export interface CollectFactsOptions {
   /** Takes no sample of the keyspace, so that the facts about it are absent. */
   readonly skipsKeys?: boolean;
-  /** Omits the handshakes without a client certificate, which etcd logs as rejected. Only the checks of security require them. */
+  /**
+   * Omits the handshakes without a client certificate, which etcd logs as rejected. Only the checks of security require
+   * them.
+   */
   readonly skipsHandshakes?: boolean;
   /** Gets the copy that a full check makes of a small keyspace, so that further checks need not read it again. */
   readonly onCopy?: (copy: KeyspaceReader) => void;
   readonly signal?: AbortSignal;
   /**
-   * The deadline for all requests together, 6000 by default, plus the time on the link. Requests that are unanswered by then are recorded as facts
-   * with a problem.
+   * The deadline for all requests together, 6000 by default, plus the time on the link. Requests that are unanswered by
+   * then are recorded as facts with a problem.
    */
   readonly deadlineMilliseconds?: number;
-  /** For a check that nobody has asked for: the members do not hash their data, and only a sample of the values is read. */
+  /**
+   * For a check that nobody has asked for: the members do not hash their data, and only a sample of the values is read.
+   */
   readonly isLight?: boolean;
 }
 
 const defaultDeadline = 6000;
 /** A check takes about 50 round trips in sequence, and its samples must end in half of the time. */
 const roundTripsOfCheck = 120;
-/** The share of the total time for asking the members. The rest is for requests that depend on the answers of all members. */
+/**
+ * The share of the total time for asking the members. The rest is for requests that depend on the answers of all
+ * members.
+ */
 const shareForMembers = 0.6;
 const maxForMembers = 3000;
 const maxForLeases = 1000;
@@ -52,8 +60,8 @@ const maxLightBytes = 256 * 1024;
 
 /**
  * Collects the facts for a health check: about each member from its own answers, about the cluster, and about the
- * Kubernetes objects in it. All requests run in parallel and end by the deadline. Whatever has not arrived by then, or is
- * not permitted, is recorded as a fact with its problem.
+ * Kubernetes objects in it. All requests run in parallel and end by the deadline. Whatever has not arrived by then, or
+ * is not permitted, is recorded as a fact with its problem.
  *
  * Only reads, but the list of alarms goes through consensus, as it does for every client.
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
@@ -170,7 +178,8 @@ export async function collectKineFacts(
   store: EtcdReader,
   { signal, isLight, skipsKeys }: CollectFactsOptions = {},
 ): Promise<HealthFacts> {
-  const [takenAt, started] = [Date.now(), performance.now()];
+  const takenAt = Date.now();
+  const started = performance.now();
   const key = bytesFromText('/registry/health');
   const { revision: currentRevision } = await store.range({ key }, { signal });
   const elapsed = performance.now() - started;
@@ -209,7 +218,10 @@ const maxTransferOfSecrets = 45_000;
 /** Milliseconds in which a link that is in use delivers something. */
 const minAnswerTime = 1000;
 
-/** Returns how to read the Secrets beyond the deadline, as long as the link delivers data: one in plaintext is the worst finding. */
+/**
+ * Returns how to read the Secrets beyond the deadline, as long as the link delivers data: one in plaintext is the worst
+ * finding.
+ */
 function allowForTransfer(
   openReader: (options: () => MemberCallOptions) => KeyspaceReader,
   { deadline, signal }: DeadlineOptions,

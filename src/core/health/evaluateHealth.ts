@@ -9,8 +9,8 @@ import { type ThresholdChanges, thresholdsWith } from './thresholds';
 const checksInReportOrder = checkList.toSorted((a, b) => a.position - b.position).map(({ check }) => check);
 
 /**
- * Evaluates the facts. The same facts always produce the same report. The report is plain data that can be serialized as
- * JSON.
+ * Evaluates the facts. The same facts always produce the same report. The report is plain data that can be serialized
+ * as JSON.
  * @param only Omits the checks of the other area.
  * @param earlier The last report of this cluster. Its findings stay until the facts disprove them.
  */

@@ -1,4 +1,6 @@
-/** The facts that the members and the store reported, and the reasons why others are unknown. They contain no judgement. */
+/**
+ * The facts that the members and the store reported, and the reasons why others are unknown. They contain no judgement.
+ */
 
 import { type ErrorCode, type ErrorFacts, type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } from '../etcd';
@@ -65,18 +67,27 @@ export interface MemberFacts {
   readonly isStarted: boolean;
   /** The addresses that lead to the member: those configured in the connection first, then the advertised ones. */
   readonly endpoints: readonly EndpointFacts[];
-  /** The address at which the member answered, and the source of all other facts here. Absent if the member is unreachable. */
+  /**
+   * The address at which the member answered, and the source of all other facts here. Absent if the member is
+   * unreachable.
+   */
   readonly endpoint?: string;
   /**
-   * Set if it was reached only through an {@link Intermediary}. Its status and metrics are its own, but a further call to `endpoint` can
-   * go to any member.
+   * Set if it was reached only through an {@link Intermediary}. Its status and metrics are its own, but a further call
+   * to `endpoint` can go to any member.
    */
   readonly isEndpointShared?: true;
-  /** The member's own answer. For an unreachable member, the problem is that of the address with the most informative one. */
+  /**
+   * The member's own answer. For an unreachable member, the problem is that of the address with the most informative
+   * one.
+   */
   readonly status: Fact<MemberStatus>;
   /** Derived from the member's own status; absent without one. */
   readonly role?: MemberRole;
-  /** Milliseconds from this machine to the member and back. The two reads below do not include them. Absent if it is unreachable. */
+  /**
+   * Milliseconds from this machine to the member and back. The two reads below do not include them. Absent if it is
+   * unreachable.
+   */
   readonly linkRoundTrip?: number;
   /** True if `linkRoundTrip` is only a lower bound, because this process was busy. */
   readonly isLinkLowerBound?: boolean;
@@ -113,7 +124,9 @@ export interface MemberFacts {
   readonly peerCertificate?: PeerCertificate;
 }
 
-/** The JSON API below `/v3/`. `refusesCommonName`: with authentication, it accepts no client certificate that has one. */
+/**
+ * The JSON API below `/v3/`. `refusesCommonName`: with authentication, it accepts no client certificate that has one.
+ */
 export type GatewayState = 'works' | 'off' | 'silent' | 'fails' | 'refusesCommonName';
 
 /** Objects with the same problem. All texts are from the cluster. */
@@ -145,15 +158,15 @@ export interface QuorumFacts {
   /** Voting members that answered. */
   readonly reachable: number;
   /**
-   * Voting members that have started but were not asked, because none of their addresses is safe to contact. They may be
-   * healthy.
+   * Voting members that have started but were not asked, because none of their addresses is safe to contact. They may
+   * be healthy.
    */
   readonly notAsked: number;
   /** Set if some of those listen only on their own nodes. */
   readonly needsHosts?: true;
   /**
-   * How many more voting members can fail before the quorum is lost, as far as visible from here; negative if fewer members
-   * answered than a quorum requires.
+   * How many more voting members can fail before the quorum is lost, as far as visible from here; negative if fewer
+   * members answered than a quorum requires.
    */
   readonly tolerance: number;
   /**
@@ -230,7 +243,10 @@ export interface ResourceFacts {
   readonly sampledBytes: number;
   /** Bytes of all keys and values: exact if all were sampled, otherwise extrapolated from the sample. */
   readonly estimatedBytes: number;
-  /** Set if the sampled values differ too much to extrapolate. Then `estimatedBytes` is only what was read, and the rest unknown. */
+  /**
+   * Set if the sampled values differ too much to extrapolate. Then `estimatedBytes` is only what was read, and the rest
+   * unknown.
+   */
   readonly isAtLeast?: true;
 }
 
@@ -246,8 +262,8 @@ export interface LargeObject {
 
 export interface KubernetesFacts {
   /**
-   * The prefixes below which API servers store objects, such as `/registry/`; the one with the most keys first. OpenShift has
-   * two.
+   * The prefixes below which API servers store objects, such as `/registry/`; the one with the most keys first.
+   * OpenShift has two.
    */
   readonly prefixes: readonly string[];
   /** Of all prefixes together, sorted by size, largest first. */
@@ -261,7 +277,10 @@ export interface KubernetesFacts {
     /** Set if the time ended before as many were read as usual. */
     readonly isCutShort?: true;
   };
-  /** Whether any sampled object is encrypted, of whichever resource. Then the API servers have an EncryptionConfiguration. */
+  /**
+   * Whether any sampled object is encrypted, of whichever resource. Then the API servers have an
+   * EncryptionConfiguration.
+   */
   readonly hasEncrypted: boolean;
   /** Set if the search for API servers ended early, so that there can be objects of further ones. */
   readonly hasOtherRegistries?: true;
@@ -303,8 +322,8 @@ export interface HealthFacts extends ClusterFacts {
   /** Absent if the store contains no Kubernetes objects. */
   readonly kubernetes?: Fact<KubernetesFacts>;
   /**
-   * The ids of the members on machines that have no Node object. Absent if etcd does not run on the nodes of the Kubernetes cluster
-   * that it serves.
+   * The ids of the members on machines that have no Node object. Absent if etcd does not run on the nodes of the
+   * Kubernetes cluster that it serves.
    */
   readonly membersWithoutNode?: readonly bigint[];
   /** Absent if there are none, or if they could not be read. */
@@ -322,7 +341,9 @@ export interface HealthFacts extends ClusterFacts {
   readonly leaseCount?: number;
   /** Set for kine, which has no members. Its size is in bytes. */
   readonly kine?: { readonly readMilliseconds: number; readonly databaseSize?: number };
-  /** The other keys by top-level prefix, which is the name of the resource: `/app/`. Absent if no member was reached. */
+  /**
+   * The other keys by top-level prefix, which is the name of the resource: `/app/`. Absent if no member was reached.
+   */
   readonly otherPrefixes?: Fact<readonly ResourceFacts[]>;
   /** Absent if no member was reached. */
   readonly valueSizes?: Fact<ValueSizeFacts>;

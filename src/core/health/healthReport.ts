@@ -19,7 +19,9 @@ export type CheckMeasures = {
 export interface CheckOf<Id extends CheckId> extends CheckResult<CheckMeasures[Id]> {
   readonly id: Id;
   readonly theme: CheckTheme;
-  /** Set for a finding of an earlier check that could not be repeated: the time of that check, in milliseconds since 1970. */
+  /**
+   * Set for a finding of an earlier check that could not be repeated: the time of that check, in milliseconds since 1970.
+   */
   readonly foundAt?: number;
 }
 
@@ -35,7 +37,10 @@ export interface HealthReport {
   /** The checks without a result that a cluster must pass to be called healthy. */
   readonly notChecked: readonly CheckId[];
   readonly counts: Readonly<Record<CheckStatus, number>>;
-  /** In the order of their `position` in `checkList`, regardless of their results. Checks that do not apply (Kubernetes, TLS) are omitted. */
+  /**
+   * In the order of their `position` in `checkList`, regardless of their results. Checks that do not apply (Kubernetes,
+   * TLS) are omitted.
+   */
   readonly checks: readonly HealthCheck[];
   /** Milliseconds since 1970, when the facts were collected. */
   readonly takenAt: number;

@@ -4,8 +4,8 @@ import type { HealthFacts } from './healthFacts';
 import type { HealthCheck, HealthReport } from './healthReport';
 
 /**
- * Returns the results of a check, with the earlier findings that it could neither confirm nor disprove. Otherwise, a slow link or an
- * overloaded member would make a cluster look healthier.
+ * Returns the results of a check, with the earlier findings that it could neither confirm nor disprove. Otherwise, a
+ * slow link or an overloaded member would make a cluster look healthier.
  */
 export function keepFindings(
   results: readonly HealthCheck[],

@@ -6,7 +6,10 @@ import type { ClusterFacts, HealthFacts } from './healthFacts';
 import type { HealthCheck } from './healthReport';
 import { defaultThresholds } from './thresholds';
 
-/** Returns the worst finding of the health check about space; undefined if it has none. No other view may then call the space fine. */
+/**
+ * Returns the worst finding of the health check about space; undefined if it has none. No other view may then call the
+ * space fine.
+ */
 export function spaceConcern(facts: HealthFacts, more: readonly AnyCheck[] = []): HealthCheck | undefined {
   const checks = checkList
     .map(({ check }) => check)

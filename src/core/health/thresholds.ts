@@ -16,7 +16,9 @@ export const defaultThresholds = {
   appliedLag: { unit: 'count', bad: 'above', warning: 1000, critical: 5000 },
   /** Without the round trip from this machine. */
   readLatency: { unit: 'milliseconds', bad: 'above', warning: 100, critical: 500 },
-  /** p99. etcd's default heartbeat interval is 100 ms; its tuning guide recommends a value close to the round-trip time. */
+  /**
+   * p99. etcd's default heartbeat interval is 100 ms; its tuning guide recommends a value close to the round-trip time.
+   */
   peerRoundTrip: { unit: 'milliseconds', bad: 'above', warning: 10, critical: 50 },
   /** p99 */
   requestLatency: { unit: 'milliseconds', bad: 'above', warning: 100, critical: 500 },
@@ -33,7 +35,9 @@ export const defaultThresholds = {
   reclaimableSpace: { unit: 'share', bad: 'above', warning: 0.5 },
   /** The age of the oldest revision. Kubernetes compacts every five minutes. */
   compaction: { unit: 'seconds', bad: 'above', warning: 60 * 60, critical: 24 * 60 * 60 },
-  /** Fewer revisions are not worth a compaction. A busy Kubernetes cluster creates several hundred thousand per hour. */
+  /**
+   * Fewer revisions are not worth a compaction. A busy Kubernetes cluster creates several hundred thousand per hour.
+   */
   keptRevisions: { unit: 'count', bad: 'above', warning: 10_000 },
   certificateExpiry: { unit: 'days', bad: 'below', warning: 30, critical: 7 },
   /**
@@ -69,7 +73,7 @@ export function thresholdsWith(changes: ThresholdChanges): HealthThresholds {
 }
 
 /**
- * Bytes of a value from which a small change can exceed the default of --max-request-bytes. Deleting an object with a finalizer is such a
- * change: it adds the time of the deletion.
+ * Bytes of a value from which a small change can exceed the default of --max-request-bytes. Deleting an object with a
+ * finalizer is such a change: it adds the time of the deletion.
  */
 export const nearRequestLimit = 1.5 * mebibyte - 16 * 1024;

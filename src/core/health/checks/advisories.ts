@@ -1,6 +1,6 @@
 /**
- * The date on which this list was last compared with etcd's changelogs and security advisories. Update it whenever you check the list,
- * even if you add nothing.
+ * The date on which this list was last compared with etcd's changelogs and security advisories. Update it whenever you
+ * check the list, even if you add nothing.
  */
 export const advisoriesCheckedOn = '2026-12-17';
 
@@ -15,11 +15,13 @@ export interface Advisory {
   /** The public identifier, or a name of our own if there is none. */
   readonly id: string;
   /**
-   * The impact on a cluster that runs such a release today. A bug that requires a rare manual operation, or a flag that few
-   * clusters set, is a `note`: it needs no attention until then. Defragmentation is not a rare operation.
+   * The impact on a cluster that runs such a release today. A bug that requires a rare manual operation, or a flag that
+   * few clusters set, is a `note`: it needs no attention until then. Defragmentation is not a rare operation.
    */
   readonly severity: 'note' | 'warning' | 'critical';
-  /** The first and last affected release of each minor release, such as `3.5.0-3.5.2`; open-ended if there is no fix. */
+  /**
+   * The first and last affected release of each minor release, such as `3.5.0-3.5.2`; open-ended if there is no fix.
+   */
   readonly affected: readonly string[];
   /** Only clusters with authentication enabled are affected. */
   readonly needsAuthentication?: true;
@@ -76,7 +78,8 @@ export const advisories: readonly Advisory[] = [
     affected: ['3.4.0-3.4.20', '3.5.0-3.5.4'],
     needsSingleMember: true,
   },
-  // Fixed in steps: etcd-io/etcd#19557 in 3.5.20, #20793 in 3.5.24, #20967 in 3.5.26. The upgrade guide requires 3.5.32.
+  // Fixed in steps: etcd-io/etcd#19557 in 3.5.20, #20793 in 3.5.24, #20967 in 3.5.26. The upgrade guide requires
+  // 3.5.32.
   { id: 'zombieMembers', severity: 'note', affected: ['3.5.0-3.5.25'] },
   // Any later restart can fail, not only the promotion (etcd-io/etcd#20387).
   {
@@ -153,7 +156,9 @@ export function isPrerelease(version: string): boolean {
   return /^v?[\d.]+-(alpha|beta|rc|pre)/.test(version);
 }
 
-/** Returns true for a minor release that came out after this list was checked. Nothing good or bad is known about it. */
+/**
+ * Returns true for a minor release that came out after this list was checked. Nothing good or bad is known about it.
+ */
 export function isUnknownRelease([major, minor]: Release): boolean {
   return newestReleases.every(known => compareReleases([major, minor, 0], known) > 0);
 }

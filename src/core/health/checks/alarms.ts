@@ -107,7 +107,10 @@ function alarm(facts: HealthFacts, type: AlarmType, status: CheckStatus): CheckR
   };
 }
 
-/** Returns the list that a quorum agreed on, or else the alarms that each member knows. Undefined if neither is available. */
+/**
+ * Returns the list that a quorum agreed on, or else the alarms that each member knows. Undefined if neither is
+ * available.
+ */
 function allAlarms({ alarmList, members }: HealthFacts): readonly AlarmFacts[] | undefined {
   if (alarmList.value) {
     return alarmList.value;
@@ -131,8 +134,8 @@ function nameOutvoted(facts: HealthFacts): Pick<HashKvMeasures, 'outvoted'> {
 }
 
 /**
- * Compares the members' hashes at one revision. Two hashes are comparable only if both members had compacted to the same
- * revision. Members whose revisions have drifted apart differ whatever their hashes are.
+ * Compares the members' hashes at one revision. Two hashes are comparable only if both members had compacted to the
+ * same revision. Members whose revisions have drifted apart differ whatever their hashes are.
  */
 export const hashKv = defineCheck({
   id: 'hashKv',

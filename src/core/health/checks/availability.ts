@@ -27,7 +27,10 @@ import {
 } from './checkTools';
 import { defineCheck } from './defineCheck';
 
-/** Members that answer a linearizable read, or that deny permission for it. Unlike `etcdctl endpoint health`, ignores alarms. */
+/**
+ * Members that answer a linearizable read, or that deny permission for it. Unlike `etcdctl endpoint health`, ignores
+ * alarms.
+ */
 interface EndpointHealthMeasures {
   readonly healthy: number;
   readonly members: number;
@@ -40,9 +43,9 @@ interface EndpointHealthMeasures {
 
 /**
  * A member is healthy if a linearizable read succeeds or is not permitted, as for `etcdctl endpoint health`
- * (etcdctl/ctlv3/command/ep_command.go). etcdctl also reports every endpoint as unhealthy while any alarm is active. Here,
- * alarms are separate checks: their causes and remedies are unrelated to a member that does not answer. Learners serve no
- * linearizable reads by design, so a serializable read counts for them.
+ * (etcdctl/ctlv3/command/ep_command.go). etcdctl also reports every endpoint as unhealthy while any alarm is active.
+ * Here, alarms are separate checks: their causes and remedies are unrelated to a member that does not answer. Learners
+ * serve no linearizable reads by design, so a serializable read counts for them.
  */
 export const endpointHealth = defineCheck({
   id: 'endpointHealth',
@@ -196,7 +199,10 @@ interface AdvertisedAddressesMeasures {
   readonly failed: number;
 }
 
-/** Checks whether the advertised addresses of each reached member lead to it. Clients that discover members depend on that. */
+/**
+ * Checks whether the advertised addresses of each reached member lead to it. Clients that discover members depend on
+ * that.
+ */
 export const advertisedAddresses = defineCheck({
   id: 'advertisedAddresses',
   theme: 'availability',
@@ -301,7 +307,10 @@ export const quorum = defineCheck({
   },
 });
 
-/** A learner keeps reporting its last leader, and returns no member list. Only its connections show whether a voter is left. */
+/**
+ * A learner keeps reporting its last leader, and returns no member list. Only its connections show whether a voter is
+ * left.
+ */
 export const noVoter = defineCheck({
   id: 'noVoter',
   theme: 'availability',
@@ -402,8 +411,8 @@ interface UnstartedMembersMeasures {
 }
 
 /**
- * A voting member that was added but never started counts towards the quorum, but cannot vote. A learner takes the place of the
- * only one that etcd permits by default.
+ * A voting member that was added but never started counts towards the quorum, but cannot vote. A learner takes the
+ * place of the only one that etcd permits by default.
  */
 export const unstartedMembers = defineCheck({
   id: 'unstartedMembers',
@@ -431,7 +440,9 @@ interface LearnersMeasures {
   readonly voters: number;
 }
 
-/** A learner is meant to be promoted. One that remains a learner was probably forgotten, unless it has never started. */
+/**
+ * A learner is meant to be promoted. One that remains a learner was probably forgotten, unless it has never started.
+ */
 export const learners = defineCheck({
   id: 'learners',
   theme: 'availability',

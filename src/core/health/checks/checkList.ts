@@ -49,9 +49,11 @@ import { versionKnownBad, versionSupported, versionsEqual } from './versions';
 /**
  * All checks by urgency: from data loss and outages to findings that can wait until the next working day.
  *
- * `position` orders the JSON of a report, which stays the same if the urgency changes. A new check takes the next free number.
+ * `position` orders the JSON of a report, which stays the same if the urgency changes. A new check takes the next free
+ * number.
  *
- * To add a check, write its rule with `defineCheck`, list it here, and add its record to a file in `capabilities/health/checks/texts`.
+ * To add a check, write its rule with `defineCheck`, list it here, and add its record to a file in
+ * `capabilities/health/checks/texts`.
  */
 export const checkList = [
   { check: alarmCorrupt, position: 38 },

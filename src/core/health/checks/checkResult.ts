@@ -16,7 +16,9 @@ export type CheckTheme =
   | 'security'
   | 'kubernetes';
 
-/** The two questions of a health check: whether the cluster works, and what is wrong with its security and its versions. */
+/**
+ * The two questions of a health check: whether the cluster works, and what is wrong with its security and its versions.
+ */
 export type HealthArea = 'operation' | 'security';
 
 export type Unit = 'milliseconds' | 'seconds' | 'days' | 'bytes' | 'share' | 'count' | 'perHour';

@@ -216,16 +216,16 @@ export function quorumStatus({ voters, reachable, notAsked, isProven }: QuorumFa
 }
 
 /**
- * Returns the status for one member that is down or serves no reads: critical unless the other members are known to have a
- * quorum.
+ * Returns the status for one member that is down or serves no reads: critical unless the other members are known to
+ * have a quorum.
  */
 export function failedMemberStatus(members: readonly MemberFacts[]): 'warning' | 'critical' {
   return hasProvenQuorum(members) ? 'warning' : 'critical';
 }
 
 /**
- * A single member tolerates no failures. An even number of members tolerates no more failures than one member fewer, but
- * has one more member that can fail.
+ * A single member tolerates no failures. An even number of members tolerates no more failures than one member fewer,
+ * but has one more member that can fail.
  */
 export function memberCountStatus({ voters }: QuorumFacts, limit: Limit): CheckStatus {
   const status = grade(voters, limit);

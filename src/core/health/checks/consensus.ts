@@ -20,7 +20,9 @@ import { perHour, readingsOf } from './latency';
 interface LeaderAgreementMeasures {
   readonly leaders: readonly string[];
   readonly withoutLeader: number;
-  /** Set if several leaders have a quorum of their own, which cannot be in one cluster, except while the leader changes. */
+  /**
+   * Set if several leaders have a quorum of their own, which cannot be in one cluster, except while the leader changes.
+   */
   readonly isSplit?: true;
 }
 
@@ -150,8 +152,8 @@ interface ProposalTimeoutMeasures {
 }
 
 /**
- * The list of alarms is a proposal, like every write. A member whose write-ahead log has lost entries that it had applied serves linearizable
- * reads, but answers no proposal (seen with etcd 3.5.30).
+ * The list of alarms is a proposal, like every write. A member whose write-ahead log has lost entries that it had
+ * applied serves linearizable reads, but answers no proposal (seen with etcd 3.5.30).
  */
 export const proposalTimeout = defineCheck({
   id: 'proposalTimeout',

@@ -19,8 +19,8 @@ type Area =
   | {
       readonly area: 'security';
       /**
-       * True if a finding only means that others can get at the data. Unlike a bug in a version, it does not affect whether etcd works or
-       * keeps its data, so it is not announced as an emergency.
+       * True if a finding only means that others can get at the data. Unlike a bug in a version, it does not affect
+       * whether etcd works or keeps its data, so it is not announced as an emergency.
        */
       readonly isAboutExposure: boolean;
     };
@@ -30,24 +30,28 @@ interface Definition<Id extends string, Measures> {
   readonly id: Id;
   readonly appliesTo: readonly ('etcd' | 'kine')[];
   /**
-   * True if a cluster is not called healthy while the result is unknown. "Healthy" means that the cluster works, keeps its data, and will
-   * not stop soon. Many other checks are unknown in a healthy cluster, such as latencies that etcd measures only on request.
+   * True if a cluster is not called healthy while the result is unknown. "Healthy" means that the cluster works, keeps
+   * its data, and will not stop soon. Many other checks are unknown in a healthy cluster, such as latencies that etcd
+   * measures only on request.
    */
   readonly provesHealth: boolean;
   /**
-   * True if every finding can block writes or return wrong data now. If the findings usually can wait, a function returns true for those
-   * that affect all clients now.
+   * True if every finding can block writes or return wrong data now. If the findings usually can wait, a function
+   * returns true for those that affect all clients now.
    */
   readonly threatensService: boolean | ((measured: Measures) => boolean);
   /**
-   * True if a finding stays in later reports until the facts disprove it. False for who answers and who leads: each health check finds that
-   * out anew, and an earlier answer would contradict it.
+   * True if a finding stays in later reports until the facts disprove it. False for who answers and who leads: each
+   * health check finds that out anew, and an earlier answer would contradict it.
    */
   readonly isLasting: boolean;
   readonly evaluate: CheckRule<Measures>;
 }
 
-/** A check without its words, which are in `capabilities/health/checks/texts`. No member is optional, so that none can be forgotten. */
+/**
+ * A check without its words, which are in `capabilities/health/checks/texts`. No member is optional, so that none can
+ * be forgotten.
+ */
 export type Check<Id extends string, Measures> = Definition<Id, Measures> & Theme & Area;
 
 /** Returns the check, with the types of its id and its measures inferred. It runs once it is in `checkList`. */

@@ -44,7 +44,9 @@ interface EventsShareMeasures {
   readonly estimatedBytes: number;
 }
 
-/** Events are created and deleted by the thousand, which fills the history. Many clusters keep them in a separate etcd. */
+/**
+ * Events are created and deleted by the thousand, which fills the history. Many clusters keep them in a separate etcd.
+ */
 export const eventsShare = defineCheck({
   id: 'eventsShare',
   theme: 'kubernetes',
@@ -242,9 +244,9 @@ interface RestoredRevisionMeasures {
 }
 
 /**
- * Finds a restore without `--bump-revision` below a running API server. Each revision takes an entry of the raft log, and a restore
- * begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also marked as compacted. Once Kubernetes
- * has compacted, only the size of that lead distinguishes the two.
+ * Finds a restore without `--bump-revision` below a running API server. Each revision takes an entry of the raft log,
+ * and a restore begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also
+ * marked as compacted. Once Kubernetes has compacted, only the size of that lead distinguishes the two.
  */
 export const restoredRevision = defineCheck({
   id: 'restoredRevision',

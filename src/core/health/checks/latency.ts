@@ -18,8 +18,8 @@ const hour = 60 * 60 * 1000;
 
 /**
  * Returns the hourly rate of a counter: over the lifetime of the process, or since an earlier reading if that rate is
- * higher, because a calm month would hide a burst in the last few minutes. Both periods count as at least one hour, so one
- * event in the first minute does not become sixty per hour.
+ * higher, because a calm month would hide a burst in the last few minutes. Both periods count as at least one hour, so
+ * one event in the first minute does not become sixty per hour.
  */
 export function perHour(
   member: MemberFacts,
@@ -53,8 +53,8 @@ export function readingsOf({
 const minObservations = 50;
 
 /**
- * Returns the 99th percentile in milliseconds: of the time between two readings if that has enough observations, otherwise
- * of the lifetime of the process, which the last reading covers.
+ * Returns the 99th percentile in milliseconds: of the time between two readings if that has enough observations,
+ * otherwise of the lifetime of the process, which the last reading covers.
  */
 function p99(metric: string, first: Histogram | undefined, whole: Histogram | undefined): Fact<MemberNumber> {
   if (!whole) {
@@ -63,7 +63,8 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
   const recent = first && difference(whole, first);
   const isEnough = recent !== undefined && countOf(recent) >= minObservations;
   const observations = countOf(isEnough ? recent : whole);
-  // Among fewer than 100, the percentile would be the slowest observation, and a single stall does not show a slow disk.
+  // Among fewer than 100, the percentile would be the slowest observation, and a single stall does not show a slow
+  // disk.
   const seconds = quantile(isEnough ? recent : whole, observations < 100 ? 1 - 1.5 / observations : 0.99);
   if (seconds === undefined || observations < minObservations) {
     return notAsked('fewObservations', { metric, observations, needed: minObservations });
@@ -78,8 +79,9 @@ interface ReadLatencyMeasures {
 }
 
 /**
- * The latency of a linearizable read, without the link. Learners do not serve such reads. If the leader delays the reads of all
- * others, the finding is about the leader. Not in a light check: it has one reading, taken while this machine is busy opening a tab.
+ * The latency of a linearizable read, without the link. Learners do not serve such reads. If the leader delays the
+ * reads of all others, the finding is about the leader. Not in a light check: it has one reading, taken while this
+ * machine is busy opening a tab.
  */
 export const readLatency = defineCheck({
   id: 'readLatency',

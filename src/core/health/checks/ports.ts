@@ -50,7 +50,10 @@ interface GatewayMeasures {
   readonly names: readonly string[];
 }
 
-/** Kubernetes does not use the gateway, and one that is off can be intended if no known client has keys here. Those cases pass with a note. */
+/**
+ * Kubernetes does not use the gateway, and one that is off can be intended if no known client has keys here. Those
+ * cases pass with a note.
+ */
 export const gateway = defineCheck({
   id: 'gateway',
   theme: 'availability',

@@ -62,8 +62,8 @@ interface ClockSkewMeasures {
 }
 
 /**
- * The difference between the two clocks that are furthest apart. Each clock is known only within two bounds, so the check
- * uses the difference that is certain.
+ * The difference between the two clocks that are furthest apart. Each clock is known only within two bounds, so the
+ * check uses the difference that is certain.
  */
 export const clockSkew = defineCheck({
   id: 'clockSkew',
@@ -147,8 +147,8 @@ export const authentication = defineCheck({
 });
 
 /**
- * Returns true if the member accepts clients without a certificate, as it always does without TLS. Undefined if that could
- * not be determined.
+ * Returns true if the member accepts clients without a certificate, as it always does without TLS. Undefined if that
+ * could not be determined.
  */
 function isOpen({ endpoint, acceptsNoCertificate }: MemberFacts): boolean | undefined {
   return endpoint?.startsWith('http:') ? true : acceptsNoCertificate?.value;

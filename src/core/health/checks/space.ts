@@ -105,8 +105,8 @@ interface CompactionMeasures {
 }
 
 /**
- * Checks whether old revisions are compacted. Evaluates their age, if known, but only if there are enough revisions to make
- * a compaction worthwhile.
+ * Checks whether old revisions are compacted. Evaluates their age, if known, but only if there are enough revisions to
+ * make a compaction worthwhile.
  */
 export const compaction = defineCheck({
   id: 'compaction',
@@ -207,7 +207,10 @@ export const largeObjects = defineCheck({
 
 const maxCharacters = 500;
 
-/** Returns a key for the report: as text, or as `0x` and hexadecimal digits if it is not valid text. Long keys are truncated. */
+/**
+ * Returns a key for the report: as text, or as `0x` and hexadecimal digits if it is not valid text. Long keys are
+ * truncated.
+ */
 function keyTextOf(key: Uint8Array): string {
   return (textFromBytes(key) ?? `0x${hexFromBytes(key)}`).slice(0, maxCharacters);
 }

@@ -22,7 +22,10 @@ export interface DeadWebhook {
 
 export interface WebhookFacts {
   readonly dead: readonly DeadWebhook[];
-  /** The names of the objects that require a webhook at a URL. Only the API server can try it: etcdscope never connects there. */
+  /**
+   * The names of the objects that require a webhook at a URL. Only the API server can try it: etcdscope never connects
+   * there.
+   */
   readonly byUrl: readonly string[];
   /** False if a limit ended the search. */
   readonly isWhole: boolean;

@@ -7,8 +7,8 @@ const maxError = 0.5;
 const negligibleError = 4 * 1024 ** 2;
 
 /**
- * Estimates the size of many keys from a sample. One large value among small ones would be multiplied by the number of keys, although
- * it may be the only one. Such a sample proves only that there is at least as much as was read.
+ * Estimates the size of many keys from a sample. One large value among small ones would be multiplied by the number of
+ * keys, although it may be the only one. Such a sample proves only that there is at least as much as was read.
  *
  * @param count The number of all keys.
  */

@@ -10,9 +10,14 @@ import { knownResources, type Registries, registryPrefixes } from '../../kuberne
 import { usualDirectories } from '../../kubernetes/usualDirectories';
 import type { SamplingOptions } from './sampling';
 
-/** The maximum number of directories of a level to check. One etcd can serve many API servers, each with its own prefix. */
+/**
+ * The maximum number of directories of a level to check. One etcd can serve many API servers, each with its own prefix.
+ */
 const maxDirectories = 1000;
-/** The maximum number of resources and API groups of an API server. Kubernetes has about 80, plus those of custom resources. */
+/**
+ * The maximum number of resources and API groups of an API server. Kubernetes has about 80, plus those of custom
+ * resources.
+ */
 const maxResources = 10_000;
 /** The maximum number of directories without a registry whose subdirectories are checked: those with the most keys. */
 const maxParents = 10;
@@ -25,15 +30,18 @@ const valuesTogether = 32;
 const knownDirectories: ReadonlySet<string> = new Set([...knownResources.keys(), 'services', 'ranges']);
 
 const root = bytesFromText('/');
-/** Directories that show an API server, and the kinds of their objects. What is left of an old one can be Secrets alone. */
+/**
+ * Directories that show an API server, and the kinds of their objects. What is left of an old one can be Secrets alone.
+ */
 const markers = { 'namespaces/': 'Namespace', 'secrets/': 'Secret' } as const;
 
 /**
- * Finds the prefixes below which API servers keep their objects: the usual ones, and those in this store that contain namespaces,
- * which every API server has (`--etcd-prefix`), or Secrets.
+ * Finds the prefixes below which API servers keep their objects: the usual ones, and those in this store that contain
+ * namespaces, which every API server has (`--etcd-prefix`), or Secrets.
  *
- * Large API servers are found by their directories, such as `/east` and `/clusters/east`. Then the names of all keys outside of them
- * are read, which finds any others. If there are too many of these keys, or if the time is over, the result is not complete.
+ * Large API servers are found by their directories, such as `/east` and `/clusters/east`. Then the names of all keys
+ * outside of them are read, which finds any others. If there are too many of these keys, or if the time is over, the
+ * result is not complete.
  * @throws any error of the reader.
  */
 export async function findRegistries(reader: KeyspaceReader, options: SamplingOptions = {}): Promise<Registries> {
@@ -81,7 +89,9 @@ async function largeRegistries(reader: KeyspaceReader, signal: AbortSignal | und
   return [first, ...second].flatMap(({ registries }) => registries);
 }
 
-/** Returns the registries that are subdirectories, except the usual ones, and the largest of the other subdirectories. */
+/**
+ * Returns the registries that are subdirectories, except the usual ones, and the largest of the other subdirectories.
+ */
 async function registriesIn(reader: KeyspaceReader, directory: Uint8Array, signal: AbortSignal | undefined) {
   const { children } = await listLevel(reader, directory, {
     limit: maxDirectories,
@@ -105,8 +115,8 @@ async function registriesIn(reader: KeyspaceReader, directory: Uint8Array, signa
 }
 
 /**
- * Returns the directories with a subdirectory for namespaces or Secrets, except the known registries and what is inside them. These are not
- * all if there are too many keys or directories to check.
+ * Returns the directories with a subdirectory for namespaces or Secrets, except the known registries and what is inside
+ * them. These are not all if there are too many keys or directories to check.
  */
 async function directoriesWithMarkers(
   reader: KeyspaceReader,
@@ -156,7 +166,10 @@ export async function registriesAmong(
   return [...registries];
 }
 
-/** Other applications have such directories too, and so do the objects of a Kubernetes namespace with the name `namespaces`. */
+/**
+ * Other applications have such directories too, and so do the objects of a Kubernetes namespace with the name
+ * `namespaces`.
+ */
 function isOfKind({ key, value, isValueMissing }: KeyValue, kind: string): boolean {
   if (isValueMissing) {
     // A write-ahead log can have only the names. This is the first namespace of every API server.

@@ -1,4 +1,7 @@
-/** The keyspace facts of a health check: the Kubernetes objects, the sizes of values, and the age of the oldest revision. */
+/**
+ * The keyspace facts of a health check: the Kubernetes objects, the sizes of values, and the age of the oldest
+ * revision.
+ */
 
 import { bytesFromText, emptyBytes, equalBytes } from '../../base/bytes';
 import { prefixRange, type RangeRequest } from '../../base/keyValue';
@@ -119,7 +122,9 @@ const keyFactNames = [
   'objectProblems',
 ] as const satisfies readonly (keyof HealthFacts)[];
 
-/** Returns all that a check knows from the keys, for a later check that skips them. Undefined if they could not be read. */
+/**
+ * Returns all that a check knows from the keys, for a later check that skips them. Undefined if they could not be read.
+ */
 export function reusableKeyFacts(facts: HealthFacts): Partial<HealthFacts> | undefined {
   const hasFailed = (fact?: Fact<unknown>) => fact?.problem && !fact.problem.code.startsWith('auth.');
   if (!facts.valueSizes || hasFailed(facts.kubernetes) || hasFailed(facts.valueSizes)) {
@@ -191,9 +196,10 @@ const nodeLeases = 'leases/kube-node-lease/';
 const maxRegistries = 8;
 
 /**
- * Returns the time at which a revision was written, in milliseconds since 1970. etcd stores no times, but Kubernetes leases
- * do. The time of a lease at that revision is at most one renewal interval too early, about ten seconds. Undefined if no lease
- * was renewed after that revision: then the API server may have been stopped long before it was written.
+ * Returns the time at which a revision was written, in milliseconds since 1970. etcd stores no times, but Kubernetes
+ * leases do. The time of a lease at that revision is at most one renewal interval too early, about ten seconds.
+ * Undefined if no lease was renewed after that revision: then the API server may have been stopped long before it was
+ * written.
  *
  * @param registries The prefixes of the API servers, with a trailing slash.
  * @throws {EtcdscopeError} any error of the reader, including `revision.compacted`.
@@ -230,8 +236,8 @@ const maxNameCharacters = 200;
 const slash = bytesFromText('/');
 
 /**
- * Estimates the size of what is outside Kubernetes, by top-level prefix: `/app/` and `app/`. The last entry, with an empty name,
- * has all other keys.
+ * Estimates the size of what is outside Kubernetes, by top-level prefix: `/app/` and `app/`. The last entry, with an
+ * empty name, has all other keys.
  * @param registries The prefixes of the API servers, with a trailing slash.
  * @throws {EtcdscopeError} `cancelled`, and any error of the reader.
  */

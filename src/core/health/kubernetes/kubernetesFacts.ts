@@ -71,7 +71,9 @@ async function factsBelow(
   };
 }
 
-/** Returns a stand-in for what has timed out, if the Secrets have more time: what they show must not be lost with it. */
+/**
+ * Returns a stand-in for what has timed out, if the Secrets have more time: what they show must not be lost with it.
+ */
 function orIfLate<Result>(error: unknown, { forSecrets }: SamplingOptions, standIn: Result): Result {
   if (!forSecrets || !hasCode(error, 'call.timeout')) {
     throw error;
@@ -116,8 +118,8 @@ interface Listing {
 }
 
 /**
- * Lists the resources of all registries. The Secrets of each come first and do not depend on the listing, so that neither a
- * larger registry nor a large number of other resources can hide them.
+ * Lists the resources of all registries. The Secrets of each come first and do not depend on the listing, so that
+ * neither a larger registry nor a large number of other resources can hide them.
  */
 async function listRegistries(
   reader: KeyspaceReader,

@@ -6,9 +6,9 @@ import { type CountedSpan, cutAfterFirst, cutSpan, fanBoundaries, type Span } fr
 const maxRefinements = 2;
 
 /**
- * Returns ranges that together cover all keys of a directory, split where the key names differ, for example by the first
- * letters of their namespaces. Prefers few reads over an even distribution, because each read waits for the previous one
- * and the network may be slow.
+ * Returns ranges that together cover all keys of a directory, split where the key names differ, for example by the
+ * first letters of their namespaces. Prefers few reads over an even distribution, because each read waits for the
+ * previous one and the network may be slow.
  *
  * @param wanted The number of places that is sufficient; usually there are more.
  * @throws any error of the reader.
@@ -39,8 +39,8 @@ interface Context {
 
 /** Splits a part at each byte that follows the common prefix of its keys. */
 async function refined(context: Context, part: CountedSpan): Promise<readonly CountedSpan[]> {
-  // The boundaries are derived from the first key, shortened byte by byte. The first key of the last nonempty piece shows
-  // which prefix all keys share.
+  // The boundaries are derived from the first key, shortened byte by byte. The first key of the last nonempty piece
+  // shows which prefix all keys share.
   const { first, rangeEnd } = part;
   const rest = await countedParts(context, cutAfterFirst(part, nextKey(first)));
   const last = rest.at(-1);

@@ -7,11 +7,12 @@ import type { MemberFacts } from '../healthFacts';
 const maxMembers = 50;
 
 /**
- * Returns the ids of the members whose machines have no Node object. `kubectl delete node` removes the object, but not the member,
- * and the next `kubeadm join` fails because of that (kubernetes/kubernetes#81071).
+ * Returns the ids of the members whose machines have no Node object. `kubectl delete node` removes the object, but not
+ * the member, and the next `kubeadm join` fails because of that (kubernetes/kubernetes#81071).
  *
  * @param registry The prefix of the API server, with a trailing slash.
- * @returns undefined if few members have the name of a node: then etcd does not run on the nodes of this Kubernetes cluster.
+ * @returns undefined if few members have the name of a node: then etcd does not run on the nodes of this Kubernetes
+ * cluster.
  * @throws any error of the reader.
  */
 export async function membersWithoutNode(

@@ -55,7 +55,9 @@ interface Sample {
   readonly isSpread: boolean;
 }
 
-/** Returns the samples of each transaction. Secrets come first, then those that take several reads, one after the other. */
+/**
+ * Returns the samples of each transaction. Secrets come first, then those that take several reads, one after the other.
+ */
 function packed(directories: readonly Directory[]): readonly (readonly Sample[])[] {
   const largest = directories.toSorted((a, b) => b.count - a.count).slice(0, maxSpread);
   const samples = directories.map((directory): Sample => {
@@ -142,7 +144,8 @@ export class Sampling {
     const weigh = async (samples: readonly Sample[]) => {
       const read = await this.read(samples);
       for (const [index, { directory }] of samples.entries()) {
-        // Its last key can have been deleted since it was counted. Its size is then known, unlike that of one that was not read.
+        // Its last key can have been deleted since it was counted. Its size is then known, unlike that of one that was
+        // not read.
         const count = read[index]?.length === 0 ? 0 : directory.count;
         facts.set(directory, this.weigh({ ...directory, count }, read[index] ?? []));
       }
@@ -193,7 +196,10 @@ export class Sampling {
     return found.filter((_, index) => Math.floor(index / step) !== Math.floor((index - 1) / step));
   }
 
-  /** Reads the first objects of each range: in one call, or range by range if together they exceed the message size limit. */
+  /**
+   * Reads the first objects of each range: in one call, or range by range if together they exceed the message size
+   * limit.
+   */
   private async readEach(
     requests: readonly (KeyRange & { readonly limit: number })[],
   ): Promise<readonly (readonly KeyValue[])[]> {

@@ -18,8 +18,8 @@ const maxLargest = 10;
 
 /**
  * Finds the largest values. No etcd call returns the size of a value without the value. This function therefore reads
- * everything outside the Kubernetes registries first, then the registries if they fit into the rest of `maxBytes`. Otherwise the
- * samples in {@link KubernetesFacts} represent them. The result contains how many values were read.
+ * everything outside the Kubernetes registries first, then the registries if they fit into the rest of `maxBytes`.
+ * Otherwise the samples in {@link KubernetesFacts} represent them. The result contains how many values were read.
  * @throws {EtcdscopeError} `cancelled`, and any error of the reader before the first value.
  */
 export async function valueSizes(
@@ -68,13 +68,15 @@ async function readSizes(
   maxBytes: number,
   { signal, isOver, except }: ValueSizesOptions & Pick<WalkValuesOptions, 'except'>,
 ): Promise<Sizes> {
-  let [examined, bytes] = [0, 0];
+  let examined = 0;
+  let bytes = 0;
   let count: number | undefined;
   let largest: readonly Sized[] = [];
   const walk = walkValues(reader, prefixes, { sharesMemory: true, signal, except });
   try {
     for await (const { keyValues, walked, total } of walk) {
-      [count, examined] = [total, walked];
+      count = total;
+      examined = walked;
       bytes += keyValues.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
       largest = largestOf([...largest, ...keyValues.map(({ key, value }) => ({ key, size: value.length }))]);
       if (bytes >= maxBytes || isOver?.()) {

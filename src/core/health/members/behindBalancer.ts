@@ -1,8 +1,9 @@
 import { type MemberFacts, notAsked } from '../healthFacts';
 
 /**
- * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside their network,
- * and silence at their addresses proves nothing. Only a member that works, and is not connected to them, shows that they are down.
+ * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside
+ * their network, and silence at their addresses proves nothing. Only a member that works, and is not connected to them,
+ * shows that they are down.
  */
 export function behindBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
   const { endpoint } = members.find(({ isEndpointShared }) => isEndpointShared) ?? {};

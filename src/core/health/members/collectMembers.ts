@@ -34,11 +34,14 @@ export interface CollectMembersOptions {
   /** Omits the serializable read, which is then `notWanted`. For callers that show only the linearizable one. */
   readonly isLinearizableEnough?: boolean;
   /**
-   * Uses only the connection's own endpoints. Members at other addresses are then `notAsked`. For background checks, which
-   * should not repeatedly try addresses that may be unreachable from here.
+   * Uses only the connection's own endpoints. Members at other addresses are then `notAsked`. For background checks,
+   * which should not repeatedly try addresses that may be unreachable from here.
    */
   readonly areEndpointsEnough?: boolean;
-  /** Also looks for a `revisionGap`. That takes one more read at each member that reported a lower revision than the others. */
+  /**
+   * Also looks for a `revisionGap`. That takes one more read at each member that reported a lower revision than the
+   * others.
+   */
   readonly isCompared?: boolean;
   /** Called for each member as soon as its own answers are complete, while other members are still pending. */
   readonly onMember?: (member: MemberFacts) => void;
@@ -89,7 +92,9 @@ export interface ReachedMember {
 interface SurveyOptions extends CollectMembersOptions {
   /** Called for each member that answers, when further requests no longer distort the timing of its reads. */
   readonly onReached?: (member: ReachedMember) => void;
-  /** Called once, after {@link onReached} was called for the last member that answers and no other member is pending. */
+  /**
+   * Called once, after {@link onReached} was called for the last member that answers and no other member is pending.
+   */
   readonly onAllReached?: (members: readonly MemberStanding[]) => void;
 }
 
@@ -146,8 +151,8 @@ class Survey {
   }
 
   /**
-   * Returns the addresses of the members that an earlier survey found. The endpoints of the connection can be down while other
-   * members are healthy.
+   * Returns the addresses of the members that an earlier survey found. The endpoints of the connection can be down
+   * while other members are healthy.
    */
   private knownAddresses(): readonly string[] {
     if (this.options.areEndpointsEnough) {
@@ -232,7 +237,8 @@ class Survey {
     advertised: readonly string[],
     ownAnswers: Promise<readonly EndpointAnswer[]>,
   ): Promise<EndpointAnswer | undefined> {
-    // An endpoint that refuses to identify its member is assigned to the member that advertises its address, unless others do too.
+    // An endpoint that refuses to identify its member is assigned to the member that advertises its address, unless
+    // others do too.
     const isOnlyOwner = (url: string) => advertised.includes(url) && !this.repeatedUrls.has(parseRoute(url).url);
     const isIt = ({ memberId, isRefusal, url, intermediary }: EndpointAnswer) =>
       !intermediary && (memberId.value === member.id || (isRefusal && isOnlyOwner(url)));
@@ -307,7 +313,9 @@ class Survey {
     }
   }
 
-  /** Adds the endpoints of the connection at which a member answered only after it was described by its first answer. */
+  /**
+   * Adds the endpoints of the connection at which a member answered only after it was described by its first answer.
+   */
   private withLateEndpoints(member: MemberFacts): MemberFacts {
     const late = this.configured
       .filter(url => this.memberAt(url)?.value === member.id && member.endpoints.every(each => each.url !== url))
@@ -417,8 +425,8 @@ class Survey {
 }
 
 /**
- * Ends the history of a store if all members belong to a different cluster than before. Its readers then begin again, instead of
- * the next command failing. An endpoint that leads elsewhere than the others proves nothing.
+ * Ends the history of a store if all members belong to a different cluster than before. Its readers then begin again,
+ * instead of the next command failing. An endpoint that leads elsewhere than the others proves nothing.
  */
 function noticeReplacement({ history }: EtcdReader, { members, unmatchedEndpoints }: ClusterFacts): void {
   const before = history.known?.clusterId;
@@ -441,8 +449,8 @@ const memberLists = new WeakMap<EtcdReader, readonly ClusterMember[]>();
 type ResolvedAddress = ReturnType<EtcdReader['memberAccess']['resolve']>;
 
 /**
- * The maximum number of advertised addresses per member to dial: one inside the network of the cluster, and one outside. A server can
- * advertise any address that this machine reaches.
+ * The maximum number of advertised addresses per member to dial: one inside the network of the cluster, and one
+ * outside. A server can advertise any address that this machine reaches.
  */
 const maxAddresses = 2;
 const maxListedAddresses = 8;

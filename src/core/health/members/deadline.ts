@@ -4,7 +4,10 @@ import type { RoundTrips } from '../../etcd/members/roundTrips';
 /** The minimum timeout of a request in milliseconds, so that no request is sent with a timeout of zero. */
 const minMilliseconds = 1;
 
-/** A request on a new connection takes this many round trips: for a check of the port, TCP, TLS, a token, and the request itself. */
+/**
+ * A request on a new connection takes this many round trips: for a check of the port, TCP, TLS, a token, and the
+ * request itself.
+ */
 const roundTripsOfRequest = 10;
 /** Milliseconds. A slower link extends no deadline any further. */
 const maxRoundTrip = 600;
@@ -17,7 +20,10 @@ export interface LinkAllowance {
   readonly roundTrips: number;
 }
 
-/** The time that the cluster has for a series of requests. The time on the link is added, so that distance does not change a result. */
+/**
+ * The time that the cluster has for a series of requests. The time on the link is added, so that distance does not
+ * change a result.
+ */
 export class Deadline {
   private readonly started = performance.now();
 
@@ -72,8 +78,8 @@ export function sleep(milliseconds: number): Promise<undefined> {
 }
 
 /**
- * Resolves with the first answer that matches, or with undefined if all have arrived and none matches. If none matches and
- * some failed, rejects with the first failure.
+ * Resolves with the first answer that matches, or with undefined if all have arrived and none matches. If none matches
+ * and some failed, rejects with the first failure.
  */
 export function firstThat<Answer>(
   answers: readonly Promise<Answer>[],

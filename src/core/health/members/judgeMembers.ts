@@ -1,4 +1,6 @@
-/** Turns the answers of the members into their states. Health and Members take every judgment about a member from here. */
+/**
+ * Turns the answers of the members into their states. Health and Members take every judgment about a member from here.
+ */
 
 import type { ClusterFacts, HealthFacts, MemberFacts, Problem } from '../healthFacts';
 import {
@@ -89,8 +91,8 @@ export function isConnectedToPeers({ id }: MemberFacts, all: readonly MemberFact
 }
 
 /**
- * Returns the members to replace, because their data differs from that of a majority. Empty also if members differ, but no majority shows
- * which of them is right.
+ * Returns the members to replace, because their data differs from that of a majority. Empty also if members differ, but
+ * no majority shows which of them is right.
  */
 export function findOutvoted(facts: Facts): readonly MemberFacts[] {
   const diverged = findDiverged(facts);
@@ -111,8 +113,8 @@ export function findCutOff(facts: Facts): readonly MemberFacts[] {
 export interface UnavailableMember {
   readonly name: string;
   /**
-   * `down` requires that no other member is connected to it. `unreachable` is one that the others are connected to, at an address that only
-   * the member list names.
+   * `down` requires that no other member is connected to it. `unreachable` is one that the others are connected to, at
+   * an address that only the member list names.
    */
   readonly reason: 'down' | 'silent' | 'unreachable' | 'cutOff' | 'defragmenting';
 }

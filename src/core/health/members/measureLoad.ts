@@ -1,5 +1,9 @@
-/** Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they write in between. */
+/**
+ * Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they
+ * write in between.
+ */
 
+import { presentItems } from '../../base/collections';
 import { throwIfAborted } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
 import type { EtcdReader } from '../../etcd';
@@ -98,14 +102,16 @@ function between(first: Fact<Reading>, second: Fact<Reading>): MemberLoad['load'
   if (!second.value) {
     return second;
   }
-  const [before, after] = [first.value.counters, second.value.counters];
+  const before = first.value.counters;
+  const after = second.value.counters;
   const since = (name: keyof MemberCounters) => after.member[name] - before.member[name];
   const member = {
     sentBytes: since('sentBytes'),
     receivedBytes: since('receivedBytes'),
     slowApplies: since('slowApplies'),
   };
-  // The start time can differ by a few seconds without a restart: it is derived from the boot time, which moves when the clock is adjusted.
+  // The start time can differ by a few seconds without a restart: it is derived from the boot time, which moves when
+  // the clock is adjusted.
   if (Math.abs((after.startedAt ?? 0) - (before.startedAt ?? 0)) > 2 || member.sentBytes < 0) {
     return { value: 'restarted' };
   }
@@ -130,16 +136,18 @@ const maxKeyBytes = 512;
 const listedKeys = 10;
 
 /**
- * Counts the writes since a revision. They are read from the history afterwards, because a watch during the measurement would add to the
- * measured bytes.
+ * Counts the writes since a revision. They are read from the history afterwards, because a watch during the measurement
+ * would add to the measured bytes.
  */
 async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal): Promise<WrittenKeys> {
   const last = await currentRevision(store, { signal: outer });
   const counts = new Map<string, { key: Uint8Array; writes: number; bytes: number }>();
   const ended = new AbortController();
   const timer = setTimeout(() => ended.abort(), 2 * timeoutMilliseconds);
-  const signal = AbortSignal.any([ended.signal, ...(outer ? [outer] : [])]);
-  let [reached, writes, hasRoom] = [from, 0, true];
+  const signal = AbortSignal.any(presentItems([ended.signal, outer]));
+  let reached = from;
+  let writes = 0;
+  let hasRoom = true;
   try {
     const range = prefixRange(new Uint8Array());
     for await (const updates of last > from ? store.watch({ ...range, startRevision: from + 1n, signal }) : []) {

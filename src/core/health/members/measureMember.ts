@@ -76,7 +76,7 @@ async function timeReads(options: MeasureOptions): Promise<Reads> {
   const { access, endpoint, isBrief, isLinearizableEnough } = options;
   const isPolled = isBrief || isLinearizableEnough;
   const serializable = isPolled ? notAsked('notWanted') : await withProbe(options, timeRead(options, true));
-  const first = await (isPolled ? linearizable(options) : withProbe(options, linearizable(options)));
+  const first = isPolled ? await linearizable(options) : await withProbe(options, linearizable(options));
   const isSlow = first.value !== undefined && first.value - access.roundTrips.to(endpoint) > slowMilliseconds;
   const typical = isSlow && !isBrief ? known(await repeatRead(options, first.value)) : first;
   const linkRoundTrip = access.roundTrips.to(endpoint);
@@ -135,7 +135,8 @@ async function timeRead(
   try {
     await access.look(endpoint, { key: healthKey, isSerializable }, { timeoutMilliseconds: deadline.left, signal });
   } catch (error) {
-    // etcd checks the user and its permissions only after it has confirmed that it is up to date (server/etcdserver/v3_server.go, Range).
+    // etcd checks the user and its permissions only after it has confirmed that it is up to date
+    // (server/etcdserver/v3_server.go, Range).
     if (!hasCode(error, 'auth.permissionDenied', 'auth.required')) {
       return settleAsFact(Promise.reject(error));
     }
@@ -177,9 +178,9 @@ function shown(certificate: CertificateDetails | undefined, endpoint: string): F
 }
 
 /**
- * Returns the bounds within which a clock is ahead of ours, in milliseconds. When a server reports second D, its time is
- * between D and D + 1 s, and ours is between request and response. Each further reading can only narrow the bounds. If
- * readings contradict each other because a clock was set in between, the last one counts.
+ * Returns the bounds within which a clock is ahead of ours, in milliseconds. When a server reports second D, its time
+ * is between D and D + 1 s, and ours is between request and response. Each further reading can only narrow the bounds.
+ * If readings contradict each other because a clock was set in between, the last one counts.
  */
 export function clockOffset(
   readings: readonly Pick<HttpAnswer, 'date' | 'sentAt' | 'answeredAt'>[],

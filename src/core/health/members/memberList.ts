@@ -7,15 +7,16 @@ import { metricsOwnerAt } from '../metrics/fetchMetrics';
 import { type Deadline, firstThat, sleep } from './deadline';
 
 /**
- * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and members
- * are searched for only at these endpoints. After that, all endpoints are asked, and the advertised addresses of missing
- * members are dialed.
+ * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and
+ * members are searched for only at these endpoints. After that, all endpoints are asked, and the advertised addresses
+ * of missing members are dialed.
  */
 export const headStart = 150;
 
 /**
  * Returns the member list from the endpoint that answers first.
- * @param askedFirst The number of endpoints that are asked first. Any member can return the list, and a second one may answer sooner.
+ * @param askedFirst The number of endpoints that are asked first. Any member can return the list, and a second one may
+ * answer sooner.
  */
 export async function firstMemberList(
   answers: EndpointAnswers,
@@ -82,15 +83,17 @@ export interface EndpointAnswer {
   /** The id of the member that answered; the problem is that of the status. */
   readonly memberId: Fact<bigint>;
   /**
-   * Whether a member answered but refused to return its status and the member list: 3.6.0 to 3.6.11 require root for the
-   * status, 3.6.9 for both.
+   * Whether a member answered but refused to return its status and the member list: 3.6.0 to 3.6.11 require root for
+   * the status, 3.6.9 for both.
    */
   readonly isRefusal: boolean;
   /** Set if the address leads to several members, of which the answer is from one. */
   readonly intermediary?: Intermediary;
 }
 
-/** The number of further statuses that are requested from an address at which each call can reach a different member. */
+/**
+ * The number of further statuses that are requested from an address at which each call can reach a different member.
+ */
 const maxStatuses = 6;
 
 /** Asks each address once which member answers there, and caches the answers. */
@@ -171,8 +174,8 @@ export class EndpointAnswers {
   }
 
   /**
-   * Returns the status of the same member each time, if that answers soon: of the one whose metrics are available, or else of the leader.
-   * Otherwise, a page would show a different member with each update.
+   * Returns the status of the same member each time, if that answers soon: of the one whose metrics are available, or
+   * else of the leader. Otherwise, a page would show a different member with each update.
    */
   private async steadyStatus({ url, kind }: Intermediary, first: Fact<MemberStatus>): Promise<Fact<MemberStatus>> {
     // Leaves time for the reads if the proxy waits for a member that hangs.

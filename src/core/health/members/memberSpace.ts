@@ -8,8 +8,8 @@ export interface MemberSpace {
   readonly reclaimable?: number;
   readonly quota?: number;
   /**
-   * `reported` if the member reports its quota, `default` if it reports that none is set, `assumed` if it reports neither: then the
-   * quota may be different.
+   * `reported` if the member reports its quota, `default` if it reports that none is set, `assumed` if it reports
+   * neither: then the quota may be different.
    */
   readonly quotaSource: 'reported' | 'default' | 'assumed';
 }
@@ -49,14 +49,15 @@ function numberOf(bytes: bigint | undefined): number | undefined {
 export const enoughSpace = 0.9;
 
 /**
- * Returns the member with the smallest quota, if every database would have space with the largest one. Each member checks its own
- * quota, but its alarm stops the writes of all (etcd-io/etcd, server/etcdserver/api/v3rpc/quota.go).
+ * Returns the member with the smallest quota, if every database would have space with the largest one. Each member
+ * checks its own quota, but its alarm stops the writes of all (etcd-io/etcd, server/etcdserver/api/v3rpc/quota.go).
  */
 export function smallestQuota<Member extends Pick<MemberSpace, 'size' | 'quota'>>(
   members: readonly Member[],
 ): { readonly member: Member; readonly quota: number; readonly largest: number } | undefined {
   const quotas = members.flatMap(({ quota = 0 }) => (quota > 0 ? [quota] : []));
-  const [quota, largest] = [Math.min(...quotas), Math.max(...quotas)];
+  const quota = Math.min(...quotas);
+  const largest = Math.max(...quotas);
   const member = members.find(each => each.quota === quota);
   return member && quota < largest && members.every(({ size = 0 }) => size < largest * enoughSpace)
     ? { member, quota, largest }

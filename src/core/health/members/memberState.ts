@@ -1,11 +1,14 @@
-/** The one state of a member that Health, Diagnose and Repair share. Each of them collects what it can see, and only this file judges it. */
+/**
+ * The one state of a member that Health, Diagnose and Repair share. Each of them collects what it can see, and only
+ * this file judges it.
+ */
 
 import { groupBy } from '../../base/collections';
 import type { HashFacts } from '../healthFacts';
 
 /**
- * What shows that a member has different data than the others: its `hash`, its `revision` for the same writes, the `alarm` CORRUPT, or a
- * separate `history`, as after a restore of this member alone.
+ * What shows that a member has different data than the others: its `hash`, its `revision` for the same writes, the
+ * `alarm` CORRUPT, or a separate `history`, as after a restore of this member alone.
  */
 export type Divergence = 'hash' | 'revision' | 'alarm' | 'history';
 
@@ -104,7 +107,8 @@ export interface ComparedData {
 }
 
 /**
- * Returns the members whose data differs from that of a majority. If members differ and no majority agrees, it returns all of them.
+ * Returns the members whose data differs from that of a majority. If members differ and no majority agrees, it returns
+ * all of them.
  * @param voters The number of voting members, also those that have not answered.
  */
 export function findDivergedMembers<Member>(
@@ -128,7 +132,8 @@ export function findDivergedMembers<Member>(
   for (const members of comparable) {
     addMinority([...groupBy(members, ({ hash }) => hash?.hash).values()], 'hash');
   }
-  // The leader raises the alarm for those that differ from itself, and the alarm outlasts its cause. So a hash counts for more.
+  // The leader raises the alarm for those that differ from itself, and the alarm outlasts its cause. So a hash counts
+  // for more.
   for (const own of all.filter(({ isAccused }) => isAccused)) {
     const isCompared = comparable.some(members => members.length > 1 && members.includes(own));
     if (!isCompared && !diverged.has(own.member)) {

@@ -1,4 +1,6 @@
-/** Members that all advertise the same loopback address, as those of k0s do. Each can be reached only from its own node. */
+/**
+ * Members that all advertise the same loopback address, as those of k0s do. Each can be reached only from its own node.
+ */
 import { parseRoute } from '../../base/routeName';
 import type { EndpointFacts, MemberFacts } from '../healthFacts';
 
@@ -8,9 +10,9 @@ export function needsOwnHost({ status }: Pick<MemberFacts, 'status'>): boolean {
 }
 
 /**
- * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable member. A member gets
- * those of the host that has its name or its address. One that listens only on its own node gets all, if each missing member can have one.
- * That only explains silence: no call is ever sent to a member because of it.
+ * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable
+ * member. A member gets those of the host that has its name or its address. One that listens only on its own node gets
+ * all, if each missing member can have one. That only explains silence: no call is ever sent to a member because of it.
  * @param unmatched The endpoints of the connection that lead to no member.
  */
 export function withSilentHosts(

@@ -56,9 +56,9 @@ interface ProbeAnswers {
 }
 
 /**
- * Sends the requests sequentially over one connection, because a handshake takes longer than they do. /readyz includes the
- * checks of /livez, and both were introduced in the same versions: if /livez does not answer or does not exist, the same is
- * true for /readyz (server/etcdserver/api/etcdhttp/health.go).
+ * Sends the requests sequentially over one connection, because a handshake takes longer than they do. /readyz includes
+ * the checks of /livez, and both were introduced in the same versions: if /livez does not answer or does not exist, the
+ * same is true for /readyz (server/etcdserver/api/etcdhttp/health.go).
  */
 async function askProbes(get: (path: string) => Promise<Fact<HttpAnswer>>): Promise<ProbeAnswers> {
   const livez = await get('/livez?verbose');
@@ -147,7 +147,9 @@ export class MemberProbing {
 
   private async add(member: MemberFacts): Promise<MemberFacts> {
     const { endpoint = '', metricsUrl } = member;
-    const probes = await (metricsUrl ? probeMember({ endpoint, metricsUrl }, this.options) : this.probes.get(endpoint));
+    const probes = metricsUrl
+      ? await probeMember({ endpoint, metricsUrl }, this.options)
+      : await this.probes.get(endpoint);
     if (!probes) {
       return member;
     }

@@ -7,7 +7,8 @@ import type { DeadlineOptions } from './deadline';
 
 /** A firewall usually drops connections to a peer port, which must not delay the whole check. */
 const maxMilliseconds = 1500;
-const [notFound, serviceUnavailable] = [404, 503];
+const notFound = 404;
+const serviceUnavailable = 503;
 
 /**
  * Returns the state of the JSON gateway and the peer certificate of a member, as far as they answer from here.
@@ -32,7 +33,8 @@ export async function probeOtherPorts(
 }
 
 /**
- * Returns what the HTTP handlers of a member show about how it was started. Also a light check asks, so that it is not green over them.
+ * Returns what the HTTP handlers of a member show about how it was started. Also a light check asks, so that it is not
+ * green over them.
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function readStartFlags(
@@ -62,7 +64,9 @@ export async function readStartFlags(
   };
 }
 
-/** Source: etcd-io/etcd, server/embed/serve.go. A refusal for lack of a user proves that the gateway reaches its member. */
+/**
+ * Source: etcd-io/etcd, server/embed/serve.go. A refusal for lack of a user proves that the gateway reaches its member.
+ */
 function gatewayState({ status, body }: HttpAnswer): GatewayState {
   if (body.includes('CommonName of client')) {
     return 'refusesCommonName';

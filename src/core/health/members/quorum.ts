@@ -4,7 +4,10 @@ import type { MemberStatus } from '../../etcd';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
 import { needsOwnHost } from './ownNodes';
 
-/** Counts the votes and how many more members can fail. Learners have no vote; a member that never started counts as a voter. */
+/**
+ * Counts the votes and how many more members can fail. Learners have no vote; a member that never started counts as a
+ * voter.
+ */
 export function quorumOf(members: readonly MemberFacts[]): QuorumFacts {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const quorum = Math.floor(voters.length / 2) + 1;
@@ -57,14 +60,17 @@ export function highestOf(members: readonly MemberFacts[], numberOf: (status: Me
   return numbers.reduce((highest, next) => (next > highest ? next : highest), 0n);
 }
 
-/** Returns true if a call cannot be sent to each member, because the connection leads through a proxy or a load balancer. */
+/**
+ * Returns true if a call cannot be sent to each member, because the connection leads through a proxy or a load
+ * balancer.
+ */
 export function hasSharedEndpoint({ members }: Pick<ClusterFacts, 'members'>): boolean {
   return members.some(({ isEndpointShared }) => isEndpointShared);
 }
 
 /**
- * Returns the endpoints of the connection that belong to no member. While a member is missing, one of them can be its address,
- * so there are none then.
+ * Returns the endpoints of the connection that belong to no member. While a member is missing, one of them can be its
+ * address, so there are none then.
  */
 export function unusedEndpoints({ memberList, members, unmatchedEndpoints }: ClusterFacts): readonly EndpointFacts[] {
   const isComplete =
@@ -96,11 +102,14 @@ export function leaderOf(members: readonly Pick<MemberFacts, 'status'>[]): bigin
 /** Whether a cluster is reachable and has a quorum. */
 export interface ClusterCondition {
   /**
-   * Why writes and linearizable reads are blocked; absent if they are not. `cluster.noLeader` has the facts `reachable` and
-   * `voters`, the numbers of voting members, and `unreachable`, the names of the unreachable ones.
+   * Why writes and linearizable reads are blocked; absent if they are not. `cluster.noLeader` has the facts `reachable`
+   * and `voters`, the numbers of voting members, and `unreachable`, the names of the unreachable ones.
    */
   readonly outage?: EtcdscopeError;
-  /** `cluster.corrupt` or `cluster.noSpace` while an alarm is active: then writes are refused, although there is a quorum. */
+  /**
+   * `cluster.corrupt` or `cluster.noSpace` while an alarm is active: then writes are refused, although there is a
+   * quorum.
+   */
   readonly alarm?: EtcdscopeError;
   /** Names of the members that were asked and did not answer. */
   readonly unreachable: readonly string[];

@@ -5,10 +5,10 @@ const maxAlarms = 100;
 
 /**
  * Returns the alarms among the errors in a member's status. etcd reports each in protobuf's text format, such as
- * `memberID:8630161756594109333 alarm:NOSPACE ` (server/etcdserver/api/v3rpc/maintenance.go, Status), which omits zeros: an
- * alarm of member 0, which etcd raises when it cannot determine which member is corrupted (3.5.7, 3.4.23), is
- * `alarm:CORRUPT `. The Alarm call is not used because it goes through consensus, which writes to the log of every member
- * each time.
+ * `memberID:8630161756594109333 alarm:NOSPACE ` (server/etcdserver/api/v3rpc/maintenance.go, Status), which omits
+ * zeros: an alarm of member 0, which etcd raises when it cannot determine which member is corrupted (3.5.7, 3.4.23), is
+ * `alarm:CORRUPT `. The Alarm call is not used because it goes through consensus, which writes to the log of every
+ * member each time.
  */
 export function statusAlarms(status: MemberStatus): readonly AlarmFacts[] {
   return status.errors.slice(0, maxAlarms).flatMap(text => alarmOfError(text) ?? []);

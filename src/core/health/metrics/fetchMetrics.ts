@@ -24,8 +24,8 @@ export interface FetchedMetrics {
 const maxAttempts = 12;
 
 /**
- * Asks the client port, then the other addresses of {@link MemberReader.metricsAddresses}. If all fail, the problem is that of the client
- * port.
+ * Asks the client port, then the other addresses of {@link MemberReader.metricsAddresses}. If all fail, the problem is
+ * that of the client port.
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function fetchMetrics(request: MetricsRequest): Promise<FetchedMetrics> {
@@ -61,8 +61,8 @@ export async function fetchMetrics(request: MetricsRequest): Promise<FetchedMetr
 const owners = new WeakMap<MemberReader, Map<string, bigint | undefined>>();
 
 /**
- * Returns the member whose metrics an endpoint serves; undefined if it serves none. A gRPC proxy sends each call to the next member, but
- * fetches the metrics always from the same one.
+ * Returns the member whose metrics an endpoint serves; undefined if it serves none. A gRPC proxy sends each call to the
+ * next member, but fetches the metrics always from the same one.
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function metricsOwnerAt(
@@ -80,7 +80,9 @@ export async function metricsOwnerAt(
 
 const idSample = Buffer.from('\netcd_server_id{server_id="');
 
-/** Returns the member that metrics are about (etcd-io/etcd, server/etcdserver/metrics.go); undefined if they name none. */
+/**
+ * Returns the member that metrics are about (etcd-io/etcd, server/etcdserver/metrics.go); undefined if they name none.
+ */
 function ownerOf({ status, body }: HttpAnswer): bigint | undefined {
   const start = status === 200 ? body.indexOf(idSample) : -1;
   const text = start < 0 ? '' : body.toString('latin1', start + idSample.length, start + idSample.length + 17);

@@ -21,8 +21,8 @@ export class HistogramBuilder {
   }
 
   /**
-   * Returns undefined if the buckets are not a valid histogram: without the infinite bucket, or if a count is lower than
-   * that of a smaller bound.
+   * Returns undefined if the buckets are not a valid histogram: without the infinite bucket, or if a count is lower
+   * than that of a smaller bound.
    */
   build(): Histogram | undefined {
     const buckets = [...this.byBound].sort(([a], [b]) => a - b);
@@ -42,8 +42,8 @@ export function countOf({ counts }: Histogram): number {
 
 /**
  * Returns the number of seconds below which the given share of the observations lies. Estimated like Prometheus'
- * histogram_quantile, which assumes an even distribution within a bucket. If the result is beyond the last finite bound,
- * returns that bound as a minimum. Undefined without observations.
+ * histogram_quantile, which assumes an even distribution within a bucket. If the result is beyond the last finite
+ * bound, returns that bound as a minimum. Undefined without observations.
  */
 export function quantile(histogram: Histogram, share: number): number | undefined {
   const { bounds, counts } = histogram;
@@ -63,7 +63,9 @@ export function quantile(histogram: Histogram, share: number): number | undefine
   return inside === 0 ? upper : lower + (upper - lower) * ((rank - below) / inside);
 }
 
-/** Returns the observations between two readings; undefined if the process restarted in between or the buckets differ. */
+/**
+ * Returns the observations between two readings; undefined if the process restarted in between or the buckets differ.
+ */
 export function difference(later: Histogram, earlier: Histogram): Histogram | undefined {
   const isSame =
     later.bounds.length === earlier.bounds.length &&

@@ -26,7 +26,9 @@ export interface LoadCounters {
   readonly methods: ReadonlyMap<string, MethodCounters>;
 }
 
-/** The bound of a bucket of `etcd_server_request_duration_seconds` that is closest to etcd's own limit for a warning. */
+/**
+ * The bound of a bucket of `etcd_server_request_duration_seconds` that is closest to etcd's own limit for a warning.
+ */
 export const slowSeconds = 0.128;
 
 /** The maximum number of methods. etcd has about 50. */
@@ -69,7 +71,8 @@ export function readLoadCounters(text: string): LoadCounters {
   for (const sample of prometheusSamples(text, isWanted)) {
     const { name, labels, value } = sample;
     const method = (labels.get('grpc_method') ?? labels.get('type'))?.replace(/^ReadonlyTxn$/, 'Txn');
-    const [own, counter] = [ofMember[name], counterOf(sample)];
+    const own = ofMember[name];
+    const counter = counterOf(sample);
     if (!Number.isFinite(value) || value <= 0) {
       continue;
     }

@@ -75,8 +75,8 @@ const maxReadings = 5;
 const maxMembers = 100;
 
 /**
- * Keeps earlier readings of the members' metrics, to compute what has happened since. Percentiles over weeks of a process'
- * lifetime would hide a disk that is slow today.
+ * Keeps earlier readings of the members' metrics, to compute what has happened since. Percentiles over weeks of a
+ * process' lifetime would hide a disk that is slow today.
  */
 export class MetricsMemory {
   /** By member id, oldest reading first. */

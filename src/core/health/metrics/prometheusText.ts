@@ -1,5 +1,6 @@
 /**
- * A line of a Prometheus text exposition. The text is untrusted: malformed lines are skipped, and every size is limited.
+ * A line of a Prometheus text exposition. The text is untrusted: malformed lines are skipped, and every size is
+ * limited.
  *
  * Format: https://prometheus.io/docs/instrumenting/exposition_formats/, "Text-based format".
  */

@@ -39,8 +39,8 @@ const wanted = new Set([...plain, ...[...histograms].flatMap(name => [`${name}_b
 const maxSeries = 100;
 
 /**
- * Parses a member's /metrics. Missing or invalid values are omitted. The names are defined in etcd-io/etcd, in the files
- * named metrics.go in server/storage, server/etcdserver and server/etcdserver/api.
+ * Parses a member's /metrics. Missing or invalid values are omitted. The names are defined in etcd-io/etcd, in the
+ * files named metrics.go in server/storage, server/etcdserver and server/etcdserver/api.
  *
  * @param readAt Milliseconds since 1970.
  */
@@ -141,9 +141,9 @@ const space = 32;
 const longestName = 200;
 
 /**
- * Returns the parts of a Prometheus text exposition that belong to the wanted families. A member writes 170 KB, of which
- * only a tenth is needed, so only that part is decoded. A family begins with its `# TYPE name kind` line and extends to the
- * next one. Anything before the first family is always included.
+ * Returns the parts of a Prometheus text exposition that belong to the wanted families. A member writes 170 KB, of
+ * which only a tenth is needed, so only that part is decoded. A family begins with its `# TYPE name kind` line and
+ * extends to the next one. Anything before the first family is always included.
  *
  * Format: https://prometheus.io/docs/instrumenting/exposition_formats/, "Text-based format".
  *
