@@ -1,4 +1,6 @@
-/** The public API of `core`: what the extension, the benchmarks and outside checks call. Built alone to dist/core.cjs. */
+/**
+ * The public API of `core`: what the extension, the benchmarks and outside checks call. Built alone to dist/core.cjs.
+ */
 
 // With this, the bundle can run as its own thread if it is copied without its folder.
 import './snapshot/jobs/snapshotWorker';
