@@ -13,8 +13,8 @@ import { type ReadOptions, readPages } from './inspect';
 /** The maximum length of a name in bytes is 255 on common file systems. A suffix and a file extension come after it. */
 const maxName = 200;
 /**
- * The maximum length of a path below the exported folder, in bytes. A whole path can have 1024 on macOS and 4096 on Linux (PATH_MAX), and
- * the folder has a path itself. Keys of Kubernetes have up to about 650.
+ * The maximum length of a path below the exported folder, in bytes. A whole path can have 1024 on macOS and 4096 on
+ * Linux (PATH_MAX), and the folder has a path itself. Keys of Kubernetes have up to about 650.
  */
 const maxPath = 700;
 /** The maximum size in bytes of a text that is unpacked. Decoding it blocks everything else. */
@@ -23,8 +23,9 @@ const maxUnpacked = 2 * 1024 * 1024;
 const maxAttempts = 100;
 
 /**
- * Writes each key to a file, in folders as in the path of its document: Kubernetes objects as YAML, other values as they are. Encrypted
- * values are decrypted if possible, and text is unpacked. Only the owner can read the files. Long names and paths end with a hash.
+ * Writes each key to a file, in folders as in the path of its document: Kubernetes objects as YAML, other values as
+ * they are. Encrypted values are decrypted if possible, and text is unpacked. Only the owner can read the files. Long
+ * names and paths end with a hash.
  * @param folder must not exist. It gets its name when it is complete.
  * @returns the number of files.
  * @throws EtcdscopeError as `inspect` does, and the errors of Node.js.
@@ -100,7 +101,10 @@ class Folders {
     return path;
   }
 
-  /** Calls a function with the path of a name, and with others while they exist. No key has such a name, see `pathFromKey`. */
+  /**
+   * Calls a function with the path of a name, and with others while they exist. No key has such a name, see
+   * `pathFromKey`.
+   */
   async create(parent: string, name: string, make: (path: string) => Promise<void>): Promise<string> {
     for (let attempt = 0; ; attempt++) {
       const path = join(parent, attempt === 0 ? name : `${name}%${attempt}%`);
@@ -116,16 +120,22 @@ class Folders {
   }
 }
 
-/** The extensions of files whose text a program only shows. Others can be shortcuts, scripts, or instructions for coding agents. */
+/**
+ * The extensions of files whose text a program only shows. Others can be shortcuts, scripts, or instructions for coding
+ * agents.
+ */
 const textExtension = /\.(?:ya?ml|json|txt|log|conf|cfg|properties|pem|crt|\d+)$/i;
 
 /**
- * Files that tools look for when a folder is opened, and whose commands they run then. A `HEAD` makes the folder a bare Git repository,
- * which has a `config`.
+ * Files that tools look for when a folder is opened, and whose commands they run then. A `HEAD` makes the folder a bare
+ * Git repository, which has a `config`.
  */
 const projectFile = /^(?:head|(?:gnu)?makefile|gemfile|(?:cmakelists|package|opencode)\.\w+)$/i;
 
-/** Returns the last segment of a path as the name of a file that no program obeys, also when its folder is only looked at. */
+/**
+ * Returns the last segment of a path as the name of a file that no program obeys, also when its folder is only looked
+ * at.
+ */
 function fileName(segment: string): string {
   return safeName(
     segment
@@ -137,8 +147,9 @@ function fileName(segment: string): string {
 }
 
 /**
- * Returns a segment of a path as a name that is allowed on Windows as well. A leading dot is escaped, because configuration in `.git`,
- * `.vscode` or `.envrc` can name commands, and a brace, because Windows opens `name.{…}` as a part of itself.
+ * Returns a segment of a path as a name that is allowed on Windows as well. A leading dot is escaped, because
+ * configuration in `.git`, `.vscode` or `.envrc` can name commands, and a brace, because Windows opens `name.{…}` as a
+ * part of itself.
  */
 function safeName(segment: string): string {
   const name = segment

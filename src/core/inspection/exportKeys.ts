@@ -9,8 +9,8 @@ import { renderEntryInThread } from '../kubernetes/thread';
 import { type ReadOptions, readPages } from './inspect';
 
 /**
- * `jsonLines`: every byte and lease, for an import; see `keyRecord`. `yaml`: one document for each key, with its decoded and decrypted value,
- * for people. `script`: bash commands that write the same values with etcdctl.
+ * `jsonLines`: every byte and lease, for an import; see `keyRecord`. `yaml`: one document for each key, with its
+ * decoded and decrypted value, for people. `script`: bash commands that write the same values with etcdctl.
  */
 export type ExportFormat = 'jsonLines' | 'yaml' | 'script';
 
@@ -20,7 +20,8 @@ export interface ExportOptions extends ReadOptions {
 }
 
 /**
- * Yields the content of a file with all keys of a keyspace, or of some prefixes, in key order. Keeps up to nine pages of at most about 2 MiB in memory.
+ * Yields the content of a file with all keys of a keyspace, or of some prefixes, in key order. Keeps up to nine pages
+ * of at most about 2 MiB in memory.
  * @throws EtcdscopeError as `inspect` does.
  */
 export async function* exportKeys(
@@ -55,7 +56,10 @@ export async function* exportKeys(
 
 const chunkBytes = 256 * 1024;
 
-/** Encodes texts directly into large chunks. Joining them first, and writing each page alone, takes longer than reading the keys. */
+/**
+ * Encodes texts directly into large chunks. Joining them first, and writing each page alone, takes longer than reading
+ * the keys.
+ */
 class TextBuffer {
   readonly full: Uint8Array[] = [];
   private chunk = Buffer.alloc(0);

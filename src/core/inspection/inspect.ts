@@ -22,7 +22,10 @@ export interface InspectionProgress {
   readonly inspected: number;
   /** The number of keys to read, as far as it is known. */
   readonly total: number;
-  /** The number of keys that were left out, because no file has their values: a write-ahead log can lack those from before it. */
+  /**
+   * The number of keys that were left out, because no file has their values: a write-ahead log can lack those from
+   * before it.
+   */
   readonly withoutValue: number;
   /** Set by exports: true if the revision was compacted during the read, so that later keys are from a newer one. */
   readonly hasMoved?: boolean;
@@ -105,7 +108,10 @@ export async function inspectValues<Result>(
   };
 }
 
-/** Returns a function that passes the arguments of {@link Collector.add} to `use`. Only an encrypted value makes it return a promise. */
+/**
+ * Returns a function that passes the arguments of {@link Collector.add} to `use`. Only an encrypted value makes it
+ * return a promise.
+ */
 export function withPlaintext<Result>(
   decrypt: ReadOptions['decrypt'],
   use: (keyValue: KeyValue, plaintext: Uint8Array | undefined) => Result,

@@ -12,7 +12,10 @@ import { type Collector, type Inspection, inspectValues, type ReadOptions, withP
 import { ValueMapper } from './threads/valueMapper';
 import type { TaskOrder } from './threads/valueTask';
 
-/** A {@link Collector} that first summarizes each value, and then adds up the summaries. The summaries of unchanged keys can be cached. */
+/**
+ * A {@link Collector} that first summarizes each value, and then adds up the summaries. The summaries of unchanged keys
+ * can be cached.
+ */
 export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
   /** The cache key of its summaries, within one connection. */
   readonly name: string;
@@ -28,7 +31,10 @@ export interface SummaryCollector extends Pick<Collector, 'takesAnyOrder'> {
 }
 
 export interface SummaryOptions extends ReadOptions {
-  /** The cache of earlier inspections of the same live cluster. With it, only the values that have changed since are transferred. */
+  /**
+   * The cache of earlier inspections of the same live cluster. With it, only the values that have changed since are
+   * transferred.
+   */
   readonly kept?: KeyCache | undefined;
 }
 

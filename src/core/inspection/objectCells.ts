@@ -26,7 +26,9 @@ export interface ObjectCells {
   readonly cells: readonly Cell[];
   /** If the object is unreadable, its first cell says so. */
   readonly health: ObjectHealth | 'unreadable';
-  /** For `matchesSelector`. They are hostile text. Undefined if the object is unreadable, or if they were not requested. */
+  /**
+   * For `matchesSelector`. They are hostile text. Undefined if the object is unreadable, or if they were not requested.
+   */
   readonly labels: JsonObject | undefined;
 }
 
@@ -41,7 +43,10 @@ export interface CellSettings {
   readonly withLabels: boolean;
   /** True for names such as `deployment.apps/web`. */
   readonly namesKind: boolean;
-  /** True to hide credentials in the columns of custom resources and in the messages of Events, which kubectl would print. */
+  /**
+   * True to hide credentials in the columns of custom resources and in the messages of Events, which kubectl would
+   * print.
+   */
   readonly hidesSecrets: boolean;
 }
 

@@ -40,8 +40,8 @@ const maxBytes = 32 * 1024 * 1024;
 const maxKinds = 100;
 
 /**
- * Finds the users of an object. It reads all objects of the API server except Events, because an object of any namespace can refer to this
- * one.
+ * Finds the users of an object. It reads all objects of the API server except Events, because an object of any
+ * namespace can refer to this one.
  * @throws what the reader throws.
  */
 export async function objectUsers(
@@ -63,7 +63,9 @@ export async function objectUsers(
       : indexOfBytes(value, name) >= 0;
   const users: ObjectUser[] = [];
   const counts = new Map<string, number>();
-  let [unread, bytes, revision] = [0, 0, 0n];
+  let unread = 0;
+  let bytes = 0;
+  let revision = 0n;
   const addUser = (kind: string, key: Uint8Array, value: Uint8Array, paths: readonly FieldPath[]) => {
     const counted = counts.has(kind) || counts.size < maxKinds ? kind : '';
     counts.set(counted, (counts.get(counted) ?? 0) + 1);

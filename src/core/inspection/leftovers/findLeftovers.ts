@@ -15,15 +15,18 @@ import { leftoversTask, summarizeObject } from './objectFacts';
 export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
   /** The prefixes of the API servers, without a trailing slash. Defaults to the usual ones. */
   readonly registries?: readonly string[];
-  /** When the keyspace was in this state, in milliseconds since 1970. Defaults to the latest time that an object was created. */
+  /**
+   * When the keyspace was in this state, in milliseconds since 1970. Defaults to the latest time that an object was
+   * created.
+   */
   readonly time?: number;
   /** Of the API servers' EncryptionConfiguration, if it is known. */
   readonly hasProvider?: ProviderCheck | undefined;
 }
 
 /**
- * Finds objects that nobody will clean up. Reads at one revision: something that is gone at that revision cannot have been created while
- * the rest was read.
+ * Finds objects that nobody will clean up. Reads at one revision: something that is gone at that revision cannot have
+ * been created while the rest was read.
  * @throws EtcdscopeError as `inspect` does.
  */
 export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOptions = {}): Promise<LeftoverReport> {

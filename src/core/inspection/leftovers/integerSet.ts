@@ -1,7 +1,13 @@
-/** A set of integers of up to 51 bits in one array. A `Set` has an object for each large one, and V8 lets its heap grow to several times their size. */
+/**
+ * A set of integers of up to 51 bits in one array. A `Set` has an object for each large one, and V8 lets its heap grow
+ * to several times their size.
+ */
 export class IntegerSet {
   size = 0;
-  /** Each integer plus 0.5, which is never 0, in the first free slot from that of its hash. At most half of the slots are used. */
+  /**
+   * Each integer plus 0.5, which is never 0, in the first free slot from that of its hash. At most half of the slots
+   * are used.
+   */
   private slots = new Float64Array(1024);
   /** They are random, so that nobody can choose integers that collide. */
   private readonly factors = [oddNumber(), oddNumber()] as const;

@@ -56,7 +56,10 @@ type CollectedLeftovers = Pick<LeftoverReport, 'leftovers' | 'terminating' | 'en
 
 type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finalizers' | 'messages' | 'isFinalized'>;
 
-/** Finds the leftovers of one cluster: remembers what exists, and which objects refer to something that has not been read yet. */
+/**
+ * Finds the leftovers of one cluster: remembers what exists, and which objects refer to something that has not been
+ * read yet.
+ */
 export class LeftoverCollector {
   /** The beginnings of the uids of all objects. */
   private readonly uids = new IntegerSet();
@@ -64,7 +67,9 @@ export class LeftoverCollector {
   private readonly unread = new Set<string>();
   private readonly namespaces = new Set<string>();
   private readonly nodes = new Set<string>();
-  /** The custom resources, and whether their objects are in namespaces. Undefined if the definition could not be read. */
+  /**
+   * The custom resources, and whether their objects are in namespaces. Undefined if the definition could not be read.
+   */
   private readonly definitions = new Map<string, boolean | undefined>();
   /** The namespaces of known resources. In keys of other resources, that part can be something else. */
   private readonly usedNamespaces = new Set<string>();
@@ -238,8 +243,9 @@ export class LeftoverCollector {
   }
 
   /**
-   * Returns false for objects that are reported because their namespace or definition is gone, or that do not fit their definition. What
-   * else is wrong with them does not matter then, and kubectl might take their names for those of other objects.
+   * Returns false for objects that are reported because their namespace or definition is gone, or that do not fit their
+   * definition. What else is wrong with them does not matter then, and kubectl might take their names for those of
+   * other objects.
    */
   private hasPlace({ key, resource, namespace }: Candidate): boolean {
     const isCustom = objectOfKey(key, this.registries)?.what === 'customResource';
@@ -363,7 +369,10 @@ function leftoversOf(reason: LeftoverReason, groups: readonly ObjectGroup[]): re
   return groups.map(group => ({ reason, cause: group.cause, ...group.found() }));
 }
 
-/** Returns false for owners that an aggregated API server can keep elsewhere. @param groups those of the custom resources. */
+/**
+ * Returns false for owners that an aggregated API server can keep elsewhere.
+ * @param groups those of the custom resources.
+ */
 function isStoredHere({ apiVersion }: Owner, groups: ReadonlySet<string>): boolean {
   const group = groupOf(apiVersion);
   return isBuiltIn(group) || groups.has(group);

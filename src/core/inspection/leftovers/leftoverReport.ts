@@ -7,11 +7,13 @@ import type { Inspection } from '../inspect';
  * Why an object is a leftover:
  *
  * - `corrupted`: its value cannot be decoded.
- * - `undecryptable`: the given EncryptionConfiguration cannot decrypt it. For plaintext, the cause is `identity`, which it lacks.
+ * - `undecryptable`: the given EncryptionConfiguration cannot decrypt it. For plaintext, the cause is `identity`,
+ *   which it lacks.
  * - `versionGone`: it is a custom resource in a version that its definition does not have.
  * - `sharedAddress`: a different Service has the same cluster IP or node port.
  * - `namespaceGone`: its namespace no longer exists, so that deleting the namespace cannot delete it.
- * - `definitionGone`: it is a custom resource without a CustomResourceDefinition, and no request to the API server shows it.
+ * - `definitionGone`: it is a custom resource without a CustomResourceDefinition, and no request to the API server
+ *   shows it.
  * - `tooLarge`: it is so close to the limit of a request that it can neither be updated nor marked as deleted.
  * - `stuckDeletion`: it was deleted, and waits for a finalizer or a node.
  * - `ownerGone`: none of the owners that it names exists, so that the garbage collector should have deleted it.
@@ -43,7 +45,10 @@ export interface FoundObjects {
 /** Objects that are left over for the same reason. */
 export interface Leftover extends FoundObjects {
   readonly reason: LeftoverReason;
-  /** What is gone or waited for: the kind of the owners, the namespace, the finalizers; or the field that is too large. Empty for other reasons. */
+  /**
+   * What is gone or waited for: the kind of the owners, the namespace, the finalizers; or the field that is too large.
+   * Empty for other reasons.
+   */
   readonly cause: string;
   /** Pods that still use these deleted claims. There can be more. */
   readonly usingPods?: readonly Uint8Array[];
@@ -62,7 +67,9 @@ export interface TerminatingNamespace extends FoundObjects {
   readonly waiting: readonly Leftover[];
   /** When it was deleted, in RFC 3339. */
   readonly since: string;
-  /** Those in its metadata. Every namespace also has one in its specification, which kube-controller-manager removes. */
+  /**
+   * Those in its metadata. Every namespace also has one in its specification, which kube-controller-manager removes.
+   */
   readonly finalizers: readonly string[];
   /** True if it has lost the finalizer in its specification, so that nothing deletes its objects anymore. */
   readonly isFinalized?: boolean | undefined;

@@ -87,7 +87,10 @@ const fieldsByKind: ReadonlyMap<unknown, FieldSelection> = new Map([
   ['Service', usedFields.with('spec')],
 ]);
 
-/** Checks the whole value, but decodes only the metadata of most objects. @param decode is replaced by the test that compares the two. */
+/**
+ * Checks the whole value, but decodes only the metadata of most objects.
+ * @param decode is replaced by the test that compares the two.
+ */
 export function summarizeObject(
   { value, lease }: Pick<KeyValue, 'value' | 'lease'>,
   plaintext: Uint8Array | undefined,
@@ -166,7 +169,9 @@ function textOf(value: JsonValue | undefined): string {
   return typeof value === 'string' ? value.slice(0, maxCause) : '';
 }
 
-/** Returns what the API server reports about a deleted namespace (k8s.io/kubernetes, pkg/controller/namespace/deletion). */
+/**
+ * Returns what the API server reports about a deleted namespace (k8s.io/kubernetes, pkg/controller/namespace/deletion).
+ */
 function messagesOf({ object }: DecodedValue): readonly string[] {
   const conditions = objectsAt(object, 'status', 'conditions');
   return textsIn(conditions.filter(condition => condition.status === 'True').map(({ message }) => message));
@@ -181,8 +186,9 @@ function textsIn(values: readonly (JsonValue | undefined)[]): readonly string[] 
 }
 
 /**
- * Returns the first 48 bits of a uid as a number; -1 if it has none. A cluster can have millions of uids. These bits are random (RFC 9562,
- * version 4): one of a million others is the same with a probability of 1 in 280 million, and that would only hide a leftover.
+ * Returns the first 48 bits of a uid as a number; -1 if it has none. A cluster can have millions of uids. These bits
+ * are random (RFC 9562, version 4): one of a million others is the same with a probability of 1 in 280 million, and
+ * that would only hide a leftover.
  */
 function shortUid(uid: string): number {
   let bits = -1;

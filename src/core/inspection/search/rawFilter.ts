@@ -12,11 +12,13 @@ import { packedReleaseStart } from '../../kubernetes/secrets/secretContent';
 const escapedWord = /\\u00(?:3\d|[4-7])/i;
 
 /**
- * Rules out values by their bytes, which is a hundred times faster than decoding them. Strings are stored as they are in protobuf, JSON, CBOR
- * and text. So a word of the query must be in the bytes, unless it can come from the decoder: the names of fields, numbers, times, and long
- * words that can be bytes in base64. The names of the fields in a condition must be in the bytes, too, unless the value is protobuf.
+ * Rules out values by their bytes, which is a hundred times faster than decoding them. Strings are stored as they are
+ * in protobuf, JSON, CBOR and text. So a word of the query must be in the bytes, unless it can come from the decoder:
+ * the names of fields, numbers, times, and long words that can be bytes in base64. The names of the fields in a
+ * condition must be in the bytes, too, unless the value is protobuf.
  *
- * Most other encodings of text have the same bytes for such words. Values that have them in UTF-16 pass, too, so that they are reported.
+ * Most other encodings of text have the same bytes for such words. Values that have them in UTF-16 pass, too, so that
+ * they are reported.
  */
 export class RawFilter {
   /** The spellings of a word. Undefined if every value has to be decoded. */

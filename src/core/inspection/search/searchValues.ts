@@ -15,7 +15,10 @@ import { RawFilter } from './rawFilter';
 export interface FoundValue {
   readonly key: Uint8Array;
   readonly modRevision: bigint;
-  /** The first lines with a match, as in the document of the key. None for secrets, also by the name of the key, and for values that are encrypted at rest. */
+  /**
+   * The first lines with a match, as in the document of the key. None for secrets, also by the name of the key, and for
+   * values that are encrypted at rest.
+   */
   readonly lines: readonly FoundLine[];
   /** The number of matches, at most 1000. */
   readonly count: number;
@@ -28,7 +31,10 @@ export interface ValuesProgress extends InspectionProgress {
   readonly skipped: number;
   /** The first keys of these values. */
   readonly skippedKeys: readonly Uint8Array[];
-  /** The number of values that can have a match, but were not searched, because they are corrupted, binary or text in a different encoding than UTF-8. */
+  /**
+   * The number of values that can have a match, but were not searched, because they are corrupted, binary or text in a
+   * different encoding than UTF-8.
+   */
   readonly notText: number;
   /** The first keys of these values. */
   readonly notTextKeys: readonly Uint8Array[];
@@ -47,8 +53,8 @@ export interface SearchValuesOptions extends Omit<ReadOptions, 'onProgress'> {
 }
 
 /**
- * Yields the keys whose values match a query, as soon as they are found, see `matchValues`. Continues after a value that takes too much time,
- * and reports it in the progress. Large values are searched in a thread.
+ * Yields the keys whose values match a query, as soon as they are found, see `matchValues`. Continues after a value
+ * that takes too much time, and reports it in the progress. Large values are searched in a thread.
  *
  * The keys of a snapshot come in the order of the file, all others in key order.
  * @throws EtcdscopeError `search.badPattern`, and as `inspect` does.
@@ -64,7 +70,8 @@ export async function* searchValues(
     // Fails before anything is read.
     patternOf(query);
   }
-  const [skipped, notText] = [new UnsearchedKeys(), new UnsearchedKeys()];
+  const skipped = new UnsearchedKeys();
+  const notText = new UnsearchedKeys();
   let locked = 0;
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue } of pages) {

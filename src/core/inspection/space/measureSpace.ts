@@ -50,8 +50,8 @@ const maxWithWriter = 20;
 const writersAtOnce = 10;
 
 /**
- * Measures which prefixes and keys take the most space, and which are written most often. The sums are those of keys and values, to the
- * byte. etcd needs more: for older revisions, for its index of pages, and for free pages.
+ * Measures which prefixes and keys take the most space, and which are written most often. The sums are those of keys
+ * and values, to the byte. etcd needs more: for older revisions, for its index of pages, and for free pages.
  * @throws EtcdscopeError as `inspect` does.
  */
 export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions = {}): Promise<SpaceReport> {
@@ -173,7 +173,9 @@ function classifyKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): SpaceCause | 
   return reportGroups.test(group) ? 'policyReports' : undefined;
 }
 
-/** Returns the last known field manager of an object; undefined if it has none, or if the key or its revision is gone. */
+/**
+ * Returns the last known field manager of an object; undefined if it has none, or if the key or its revision is gone.
+ */
 async function readFieldManager(
   reader: KeyspaceReader,
   request: RangeRequest,
@@ -192,7 +194,10 @@ async function readFieldManager(
   return origin?.kind === 'writer' || origin?.kind === 'lastManager' ? origin.manager.name : undefined;
 }
 
-/** Adds the writer to the first entries of a ranking. One at a time, because the largest values may not fit into a response together. */
+/**
+ * Adds the writer to the first entries of a ranking. One at a time, because the largest values may not fit into a
+ * response together.
+ */
 async function withWriters<Entry extends RankedKey | RankedPrefix>(
   ranked: readonly Entry[],
   findWriter: (entry: Entry) => Promise<string | undefined>,
@@ -211,9 +216,16 @@ function largestPrefixes(totals: readonly PrefixTotals[]): readonly PrefixTotals
 }
 
 const name = Buffer.from('"managedFields":[');
-const [quote, backslash, open, close, brace] = [0x22, 0x5c, 0x5b, 0x5d, 0x7b];
+const quote = 0x22;
+const backslash = 0x5c;
+const open = 0x5b;
+const close = 0x5d;
+const brace = 0x7b;
 
-/** Returns the size of `metadata.managedFields` in a stored object, in bytes; 0 if it has none, or if the value is no object. */
+/**
+ * Returns the size of `metadata.managedFields` in a stored object, in bytes; 0 if it has none, or if the value is no
+ * object.
+ */
 function managedFieldsSize(value: Uint8Array): number {
   if (hasEnvelope(value)) {
     try {

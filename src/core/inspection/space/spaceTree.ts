@@ -9,7 +9,9 @@ export interface Totals {
   readonly bytes: number;
   /** Writes since each key was created, deletions not included. */
   readonly writes: number;
-  /** The size of older revisions, also of deleted keys. 0 if the source does not report it: only a snapshot file does. */
+  /**
+   * The size of older revisions, also of deleted keys. 0 if the source does not report it: only a snapshot file does.
+   */
   readonly past: number;
 }
 
@@ -60,8 +62,8 @@ interface OpenArea extends Sum {
 }
 
 /**
- * Adds up keys by prefix while they arrive in key order, so that only the path to the current key is open. What is small is
- * merged into the rest of its prefix, which bounds the memory for any number of keys.
+ * Adds up keys by prefix while they arrive in key order, so that only the path to the current key is open. What is
+ * small is merged into the rest of its prefix, which bounds the memory for any number of keys.
  */
 export class SpaceTree {
   private readonly open: OpenArea[] = [openArea(new Uint8Array(0))];
@@ -88,8 +90,8 @@ export class SpaceTree {
   }
 
   /**
-   * Returns the sums of the prefixes on the first levels in key order, for Kubernetes those of resources and namespaces. Empty if there
-   * are too many. Call this after {@link finish}.
+   * Returns the sums of the prefixes on the first levels in key order, for Kubernetes those of resources and
+   * namespaces. Empty if there are too many. Call this after {@link finish}.
    */
   get totals(): readonly PrefixTotals[] {
     return this.prefixCount > maxPrefixes ? [] : this.prefixes;

@@ -1,6 +1,6 @@
 /**
- * Divides the work on the values of a walk among threads, and returns the results in the order of the values. Only the calling thread reads,
- * so a member gets the same requests with and without threads.
+ * Divides the work on the values of a walk among threads, and returns the results in the order of the values. Only the
+ * calling thread reads, so a member gets the same requests with and without threads.
  */
 
 import { type BatchLimits, batchesOf } from '../../base/collections';
@@ -21,7 +21,9 @@ export interface ValueWork<Result> {
 
 /** A thread takes as long to start, and to optimize its code, as the work on several thousand objects. */
 export const minKeysOfThread = 10_000;
-/** The calling thread reads and adds up for all of them. That is a quarter of the work, so more threads would only wait. */
+/**
+ * The calling thread reads and adds up for all of them. That is a quarter of the work, so more threads would only wait.
+ */
 const maxThreads = 3;
 /** How many batches can wait for an earlier one, such as the first of a thread that is still starting. */
 const maxPendingBatches = 256;
@@ -43,8 +45,8 @@ export interface MappedBatch<Page, Result> {
 }
 
 /**
- * Yields the results for all values in their order, and at least one batch for each page. It is done with the values of a page when it asks
- * for the next one.
+ * Yields the results for all values in their order, and at least one batch for each page. It is done with the values of
+ * a page when it asks for the next one.
  * @throws EtcdscopeError `call.failed` if a thread fails, and whatever the pages and the work throw.
  */
 export async function* mapPages<Page extends Pick<ValuesPage, 'keyValues' | 'total'>, Result>(
@@ -95,7 +97,10 @@ export class ValueMapper<Result> {
     }
   }
 
-  /** Returns the results for some values, for a caller that does not know how many will follow. @throws as {@link mapPages}. */
+  /**
+   * Returns the results for some values, for a caller that does not know how many will follow.
+   * @throws as {@link mapPages}.
+   */
   async map(keyValues: readonly KeyValue[]): Promise<readonly Result[]> {
     this.seen += keyValues.length;
     this.expect(this.seen);
@@ -108,7 +113,9 @@ export class ValueMapper<Result> {
     return (await Promise.all(batches.map(({ results }) => results))).flat(1) as Result[];
   }
 
-  /** Resolves when the values are no longer needed. The calling thread does the work itself if no other has room for it. */
+  /**
+   * Resolves when the values are no longer needed. The calling thread does the work itself if no other has room for it.
+   */
   async start(values: readonly KeyValue[], isOwn = false): Promise<PendingBatch<Result>> {
     const keys = values.map(({ key }) => key);
     const thread = isOwn ? undefined : this.findIdlestThread();

@@ -13,7 +13,10 @@ const maxBatches = 16;
 /** No value is larger than a batch, and its objects are short-lived. */
 const resourceLimits = { maxOldGenerationSizeMb: 256, maxYoungGenerationSizeMb: 8 };
 
-/** Returns the bundle that scripts/build.mjs creates, or the module if the code is not bundled. A lone `core.cjs` has neither. */
+/**
+ * Returns the bundle that scripts/build.mjs creates, or the module if the code is not bundled. A lone `core.cjs` has
+ * neither.
+ */
 export function findWorkerFile(): string | undefined {
   return ['valuesThread.mjs', 'valuesWorker.js'].map(name => join(__dirname, name)).find(existsSync);
 }

@@ -47,13 +47,18 @@ export function minorRelease(text: string): number {
 export interface Removal {
   /** The release that no longer serves the version, such as `1.22`. */
   readonly removedIn: string;
-  /** The first release whose API server can no longer read such objects from etcd, if it is not later than the target. */
+  /**
+   * The first release whose API server can no longer read such objects from etcd, if it is not later than the target.
+   */
   readonly unreadableIn?: string;
   /** The API version that the target release serves instead; absent if there is none. */
   readonly replacement?: string;
 }
 
-/** Returns undefined if the release still serves the API version, as far as is known. Custom resources are never in the table. */
+/**
+ * Returns undefined if the release still serves the API version, as far as is known. Custom resources are never in the
+ * table.
+ */
 export function removalOf(type: StoredType, release: number): Removal | undefined {
   const end = ends.get(`${type.apiVersion} ${type.kind}`);
   if (end === undefined || end.removedIn > release) {

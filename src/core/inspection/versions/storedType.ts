@@ -11,12 +11,15 @@ export interface StoredType {
 /** API version and kind have at most 400 characters in Kubernetes. */
 const headBytes = 512;
 
-/** API servers write the two fields first: sorted by name for custom resources, in the order of Go's TypeMeta for others. */
+/**
+ * API servers write the two fields first: sorted by name for custom resources, in the order of Go's TypeMeta for
+ * others.
+ */
 const jsonHead = /^\s*\{\s*"(apiVersion|kind)"\s*:\s*"([^"\\]+)"\s*,\s*"(apiVersion|kind)"\s*:\s*"([^"\\]+)"/;
 
 /**
- * Returns the API version and the kind of a stored object; undefined if the value has none, or if it is cut off. Usually reads no more
- * than the beginning of the value.
+ * Returns the API version and the kind of a stored object; undefined if the value has none, or if it is cut off.
+ * Usually reads no more than the beginning of the value.
  */
 export function storedType(value: Uint8Array): StoredType | undefined {
   if (hasEnvelope(value)) {

@@ -39,7 +39,10 @@ export interface CustomResourceVersions {
   readonly definition: Definition;
   /** API versions of stored objects that the definition no longer has: the API server cannot read these objects. */
   readonly undefinedVersions: readonly string[];
-  /** API versions of stored objects that the definition has, but no longer serves. They must be rewritten before it loses them. */
+  /**
+   * API versions of stored objects that the definition has, but no longer serves. They must be rewritten before it
+   * loses them.
+   */
   readonly unservedVersions: readonly string[];
   /** Entries of `status.storedVersions` that no object has any more. They can be removed from the list. */
   readonly unusedVersions: readonly string[];
@@ -179,7 +182,10 @@ class VersionCollector implements SummaryCollector {
     }
   }
 
-  /** Describing a key takes longer than everything else here, and all keys of a directory are objects of the same resource. */
+  /**
+   * Describing a key takes longer than everything else here, and all keys of a directory are objects of the same
+   * resource.
+   */
   private directoryOf(key: Uint8Array): Directory | undefined {
     const last = this.lastDirectory;
     if (last && isDirectlyIn(key, last.prefix)) {
@@ -275,7 +281,8 @@ function comparedWith(
   const found = new Set(stored?.versions.map(({ apiVersion }) => apiVersion));
   const known = definitions.flatMap(({ versions }) => versions);
   const definedAs = (apiVersion: string) => known.filter(({ name }) => apiVersionOf(name) === apiVersion);
-  // An entry may only go if no object can have that version: all were read, at one revision, and each has a readable version.
+  // An entry may only go if no object can have that version: all were read, at one revision, and each has a readable
+  // version.
   const isCertain = isComplete && definitions.length === 1 && !stored?.unknown.count;
   return {
     resource,

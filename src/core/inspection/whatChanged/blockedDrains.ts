@@ -1,4 +1,7 @@
-/** etcd has no trace of a refused eviction, but it has the conditions for one (pkg/registry/core/pod/storage/eviction.go). */
+/**
+ * etcd has no trace of a refused eviction, but it has the conditions for one
+ * (pkg/registry/core/pod/storage/eviction.go).
+ */
 
 import { isBeingDeleted, type JsonObject, numberAt, objectAt, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
@@ -31,7 +34,8 @@ export async function addBlockedDrains(facts: TimelineFacts, objects: ObjectRead
     const ofNamespace = budgets.filter(each => nameObject(each).namespace === namespace);
     const kept = pods.filter(pod => findCordon(pod) && isKept(pod, ofNamespace));
     const [pod = {}] = kept;
-    const [cordon, key] = [findCordon(pod), keyOf(registry, nameObject(pod))];
+    const cordon = findCordon(pod);
+    const key = keyOf(registry, nameObject(pod));
     const place = key && placeOf(key, facts.source.etcdPrefixes);
     const object = place && findRoot(place, 'Pod', pod);
     const root = object && idOf(registry, object);

@@ -11,9 +11,12 @@ export function canBeEarlier({ isVague, fields }: TimelineCause): boolean {
   return isVague === true && fields.length > 1;
 }
 
-/** Orders changes by time. Their numbers do not: what only objects or an audit log record is added last, but is older. */
+/**
+ * Orders changes by time. Their numbers do not: what only objects or an audit log record is added last, but is older.
+ */
 export function inOrder(a: Change, b: Change): number {
-  const [isA, isB] = [a.cause.isRecorded === true, b.cause.isRecorded === true];
+  const isA = a.cause.isRecorded === true;
+  const isB = b.cause.isRecorded === true;
   return Number(isB) - Number(isA) || (isA && measureDelay(b.moment, a.moment)) || a.number - b.number;
 }
 
@@ -175,7 +178,10 @@ export function spanning(
   });
 }
 
-/** Returns true if a later change of the same object has set the same fields again, or has reversed its creation or deletion. */
+/**
+ * Returns true if a later change of the same object has set the same fields again, or has reversed its creation or
+ * deletion.
+ */
 export function undoes({ cause: later }: Change, { cause: earlier }: Change): boolean {
   if (earlier.action !== 'changed') {
     return later.action === (earlier.action === 'created' ? 'deleted' : 'created');

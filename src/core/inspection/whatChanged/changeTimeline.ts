@@ -6,24 +6,35 @@ import type { FieldChange } from '../../kubernetes/diff';
 export interface TimelineOptions extends WriteSpan {
   /** Returns false for the keys with the prefix that are to be ignored. */
   readonly includes?: (key: Uint8Array) => boolean;
-  /** The maximum number of lines. By default 10, or fewer if the cause is clear. A stopped controller and later values of listed fields are added. */
+  /**
+   * The maximum number of lines. By default 10, or fewer if the cause is clear. A stopped controller and later values
+   * of listed fields are added.
+   */
   readonly limit?: number | undefined;
   /** True if the changes that left no recorded trouble are lines too. */
   readonly isUnfolded?: boolean | undefined;
-  /** A filter keeps the lines that have a matching write or have affected a matching object, wherever their cause is. */
+  /**
+   * A filter keeps the lines that have a matching write or have affected a matching object, wherever their cause is.
+   */
   readonly namespace?: string | undefined;
   /** A resource, such as `deployments` or `deployments.apps`. */
   readonly resource?: string | undefined;
   /** A part of the name of a field manager or a user. */
   readonly writer?: string | undefined;
-  /** The key of an object. Only its problems are explained, and only changes of what it depends on are listed. See `readNamespaces`. */
+  /**
+   * The key of an object. Only its problems are explained, and only changes of what it depends on are listed. See
+   * `readNamespaces`.
+   */
   readonly focus?: Uint8Array | undefined;
   /**
-   * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the span begins an hour
-   * before its end, or where the history does if that is earlier.
+   * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the
+   * span begins an hour before its end, or where the history does if that is earlier.
    */
   readonly sinceTime?: number | undefined;
-  /** If two states are compared: the time of the earlier one, in milliseconds since 1970. Without it, an audit log shows few users. */
+  /**
+   * If two states are compared: the time of the earlier one, in milliseconds since 1970. Without it, an audit log shows
+   * few users.
+   */
   readonly earlierTime?: number | undefined;
   /** The prefixes of the API servers whose objects are searched if the history does not cover the span. */
   readonly registries?: readonly string[] | undefined;
@@ -105,7 +116,10 @@ export interface TimelineEffect {
   readonly kind: string;
   readonly action: Write['action'] | 'recovered';
   readonly count: number;
-  /** `follows`: an owner, a node, a namespace or a definition connects it to the change. `alongside`: the same was done to it. */
+  /**
+   * `follows`: an owner, a node, a namespace or a definition connects it to the change. `alongside`: the same was done
+   * to it.
+   */
   readonly link: 'follows' | 'alongside';
 }
 
@@ -189,7 +203,10 @@ export type EdgeType =
 
 export interface PathStep {
   readonly from: TimelineObject;
-  /** `writtenFor` leads from the write of a controller to the change that it has carried out. `writtenAfter` only infers that. */
+  /**
+   * `writtenFor` leads from the write of a controller to the change that it has carried out. `writtenAfter` only infers
+   * that.
+   */
   readonly edge: EdgeType | 'writtenFor' | 'writtenAfter';
   readonly to: TimelineObject;
 }
@@ -219,7 +236,9 @@ export interface TimelineLine {
   readonly isTimeExact: boolean;
   /** The time from its first write to its last, in milliseconds. */
   readonly duration?: number | undefined;
-  /** With `isRecorded`, and if two states are compared: a revision at which the key can be read, not that of the write. */
+  /**
+   * With `isRecorded`, and if two states are compared: a revision at which the key can be read, not that of the write.
+   */
   readonly revision: bigint;
   readonly cause: TimelineCause;
   /** How often the cause happened. */
@@ -240,7 +259,10 @@ export interface TimelineLine {
   readonly firstWrites: readonly TimelineWrite[];
 }
 
-/** The kinds of writes that belong to no line. `unread` means that the source lacks a value that is needed to classify the write. */
+/**
+ * The kinds of writes that belong to no line. `unread` means that the source lacks a value that is needed to classify
+ * the write.
+ */
 export type RoutineKind = 'leases' | 'events' | 'status' | 'bookkeeping' | 'unread';
 
 /** The problems and changes of a span of time. The `omitted` fields count those that are not listed. */
@@ -258,9 +280,15 @@ export interface ChangeTimeline extends ReadWrites {
   readonly routine: number;
   readonly routineKinds: Readonly<Record<RoutineKind, number>>;
   readonly isDifference: boolean;
-  /** Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds since 1970. */
+  /**
+   * Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds
+   * since 1970.
+   */
   readonly recordedSince?: number | undefined;
-  /** Set if the read began at the namespace of one object. The numbers of writes and of affected objects are only about these. */
+  /**
+   * Set if the read began at the namespace of one object. The numbers of writes and of affected objects are only about
+   * these.
+   */
   readonly readNamespaces?: readonly string[] | 'all';
   /** True if there are Kubernetes objects from before the span whose state was not read. */
   readonly omitsEarlierProblem: boolean;

@@ -138,7 +138,10 @@ function rateField({ path, what }: TimelineCause['fields'][number]): number {
   return what === 'removed' || connecting.test(name) ? risks.field.needed : risks.field.other;
 }
 
-/** Returns true if the controller manager has missed its renewals, or a controller has lost its rights. Any status can then be outdated. */
+/**
+ * Returns true if the controller manager has missed its renewals, or a controller has lost its rights. Any status can
+ * then be outdated.
+ */
 export function isStoppedController({ action, object, existsAgain }: Change['cause']): boolean {
   if ((action === 'deleted' || action === 'missing') && /^ClusterRole(Binding)?$/.test(object?.kind ?? '')) {
     return !existsAgain && /^system:(controller:|kube-controller-manager$)/.test(object?.name ?? '');
@@ -159,7 +162,9 @@ export function isAlarming({ cause, size, times }: Pick<Change, 'cause' | 'size'
   return alarmingActions.has(action) || isLoss || neededBy !== undefined || isStoppedController(cause);
 }
 
-/** Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2. */
+/**
+ * Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2.
+ */
 export function rateConcerns(changes: readonly Change[]): ReadonlyMap<Change, number> {
   const habitOf = ({ cause: { action, object, writer, fields, key } }: Change) =>
     object
@@ -174,7 +179,8 @@ export function rateConcerns(changes: readonly Change[]): ReadonlyMap<Change, nu
   const reverts = new Map<Change, number>();
   const lastOfKey = new Map<string, Change>();
   for (const change of changes.filter(({ cause, id }) => cause.action === 'changed' && id !== '')) {
-    const [earlier, [field]] = [lastOfKey.get(change.id), change.cause.fields];
+    const earlier = lastOfKey.get(change.id);
+    const [field] = change.cause.fields;
     const [former] = earlier?.cause.fields ?? [];
     if (earlier && field?.after !== undefined && field.path === former?.path && field.after === former.before) {
       reverts.set(earlier, 1.3).set(change, 0.7);

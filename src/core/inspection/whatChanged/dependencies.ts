@@ -58,7 +58,10 @@ const maxSearched = 256 * 1024;
 /** Adds a change to the facts. */
 type Addition = () => void | Promise<void>;
 
-/** Returns the problems with what they depend on, except those that turn out to be harmless. Adds missing and rewritten objects to the facts. */
+/**
+ * Returns the problems with what they depend on, except those that turn out to be harmless. Adds missing and rewritten
+ * objects to the facts.
+ */
 export async function readDependencies(
   facts: TimelineFacts,
   objects: ObjectReader,
@@ -190,7 +193,8 @@ async function readUsed(
   for (const visit of visits) {
     for (const reference of listReferences(reading, visit.state, visit.key)) {
       const { id, kind, name, key, use, path, isGuess } = reference;
-      // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one will.
+      // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one
+      // will.
       const isNeeded = problem.count === 0 && needs(visit.state, reference);
       const isMissed = words.has(name) || isNeeded;
       if (found.has(id) || path[0] === 'metadata' || use === 'node' || !(readKinds.has(kind) || isMissed)) {
@@ -233,7 +237,10 @@ function addMissing(
   }
 }
 
-/** Returns the objects that apply to an unhealthy one without being named in it, as far as its messages or the changes point to them. */
+/**
+ * Returns the objects that apply to an unhealthy one without being named in it, as far as its messages or the changes
+ * point to them.
+ */
 async function readGoverning(
   { facts, objects, problem, words }: Reading,
   text: string,
@@ -314,7 +321,10 @@ function describeObject(
   };
 }
 
-/** Returns what can configure the binding of an admission policy. Without a namespace, that is in the one of the request, or in none. */
+/**
+ * Returns what can configure the binding of an admission policy. Without a namespace, that is in the one of the
+ * request, or in none.
+ */
 function listParameters(
   binding: JsonObject,
   others: readonly JsonObject[],
@@ -388,7 +398,10 @@ function spellingsOf(value: string): readonly string[] {
   return [value, base64, base64.replace(/=+$/, ''), JSON.stringify(value).slice(1, -1), encodeURIComponent(value)];
 }
 
-/** A Service has several slices if it is large, has two address families, or its ports change. Returns false if one was still ready. */
+/**
+ * A Service has several slices if it is large, has two address families, or its ports change. Returns false if one was
+ * still ready.
+ */
 async function settleService(facts: TimelineFacts, objects: ObjectReader, problem: ObjectProblem): Promise<boolean> {
   const { registry, object, start, end } = problem;
   const isReadyAt = async (revision: bigint) =>

@@ -19,13 +19,19 @@ const together = {
   sizeOf: ({ key }: Pick<KeyDifference, 'key'>) => key.length,
 };
 
-/** The order in which differences are processed. They have no times, so likely causes come before their effects. `*` is any other resource. */
+/**
+ * The order in which differences are processed. They have no times, so likely causes come before their effects. `*` is
+ * any other resource.
+ */
 const order =
   'namespaces customresourcedefinitions nodes * deployments statefulsets daemonsets replicasets jobs pods endpointslices events'.split(
     ' ',
   );
 
-/** Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the later one. */
+/**
+ * Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the
+ * later one.
+ */
 export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader): WriteHistory {
   const etcdPrefixes = prefixesOfBoth(earlier, later);
   let until = 0n;
@@ -66,7 +72,8 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
         const [left, right] = await Promise.all([read(earlier, since), read(later, until)]);
         for (const [at, { key, kind, revision }] of batch.entries()) {
           const lease = () => (right[at] ?? left[at])?.lease ?? 0n;
-          const [before, value] = [() => left[at]?.value, () => right[at]?.value];
+          const before = () => left[at]?.value;
+          const value = () => right[at]?.value;
           take({ key, id: latin1FromBytes(key), revision, action: kind, lease, value, before });
         }
         await yieldIfDue();

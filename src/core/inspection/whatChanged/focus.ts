@@ -1,6 +1,7 @@
 /** Finds what belongs to the answer about one object, also if that object shows no problem. */
 
 import { equalBytes } from '../../base/bytes';
+import { presentItems } from '../../base/collections';
 import { fieldAt, type JsonObject, type JsonValue, numberAt, objectsAt, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { allowsNoEviction } from './blockedDrains';
@@ -54,7 +55,10 @@ export function findUnpulledImage(pod: JsonObject | undefined): string | undefin
   return (afterUser < 0 ? image : `…${image?.slice(afterUser)}`)?.slice(0, maxImage);
 }
 
-/** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */
+/**
+ * Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing
+ * but its cordon.
+ */
 export async function readNodes(
   { options, until }: TimelineFacts,
   objects: ObjectReader,
@@ -70,7 +74,10 @@ export async function readNodes(
   return new Set(namespace && !options.resource ? (await Promise.all(registries.map(ofRegistry))).flat() : []);
 }
 
-/** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
+/**
+ * Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are
+ * ready.
+ */
 export async function readServices(
   { changes, until }: TimelineFacts,
   objects: ObjectReader,
@@ -86,17 +93,18 @@ export async function readServices(
     ({ cause: { object }, traits }) =>
       object?.kind === 'Service' && object.namespace === namespace && traits.selectors?.some(selects),
   );
-  // After a compaction, only its name still connects a Service with a mistyped selector to the workload. Such a selector finds no Pod.
+  // After a compaction, only its name still connects a Service with a mistyped selector to the workload. Such a
+  // selector finds no Pod.
   const ofNamesake = serviceSelectors(all.find(service => textAt(service, 'metadata', 'name') === name));
   const servesOthers =
     ofNamesake.some(each => !selects(each)) &&
     (await objects.pods({ registry, namespace, name }, ofNamesake, until)).pods.length > 0;
-  const names = [
-    ...(servesOthers ? [] : [name]),
+  const names = presentItems([
+    !servesOthers && name,
     ...current.map(service => textAt(service, 'metadata', 'name')),
     ...former.map(({ cause }) => cause.object?.name),
-  ];
-  return names.map((each = '') => idOf(registry, { kind: 'Service', namespace, name: each }));
+  ]);
+  return names.map(each => idOf(registry, { kind: 'Service', namespace, name: each }));
 }
 
 const governingRoutes: readonly Route[] = [
@@ -119,11 +127,17 @@ export function listGoverning(changes: readonly Change[], focus: Dependent): Rea
 
 export interface Waiting {
   readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
-  /** The names of the first 500 PodDisruptionBudgets that allow no eviction: those of a workload, or all for a cordoned node. Absent if none was read. */
+  /**
+   * The names of the first 500 PodDisruptionBudgets that allow no eviction: those of a workload, or all for a cordoned
+   * node. Absent if none was read.
+   */
   readonly blockingBudgets?: readonly string[] | undefined;
 }
 
-/** Returns what a rollout or a drain waits for. etcd has no trace of a refused eviction, but it has the conditions for one. */
+/**
+ * Returns what a rollout or a drain waits for. etcd has no trace of a refused eviction, but it has the conditions for
+ * one.
+ */
 export async function findWaiting(
   objects: ObjectReader,
   registry: string,

@@ -19,7 +19,9 @@ export interface FollowedProblem {
   readonly suspects: readonly Suspect[];
 }
 
-/** These lead to objects that the unhealthy one does not name, such as the Pods that have taken the room on its nodes. */
+/**
+ * These lead to objects that the unhealthy one does not name, such as the Pods that have taken the room on its nodes.
+ */
 const openEdges: ReadonlySet<EdgeType> = new Set([
   'competesWith',
   'conflictsWith',
@@ -28,11 +30,15 @@ const openEdges: ReadonlySet<EdgeType> = new Set([
   'managedBy',
 ]);
 
-/** The resources by whose names an operator, or a part of the network, is recognized. Its account outlives a deleted workload. */
+/**
+ * The resources by whose names an operator, or a part of the network, is recognized. Its account outlives a deleted
+ * workload.
+ */
 const programResources = ['deployments', 'statefulsets', 'daemonsets', 'serviceaccounts'];
 
 /**
- * Returns the namespaces that exist or were changed, and to which an edge leads; `all` if any can have a better cause than those found.
+ * Returns the namespaces that exist or were changed, and to which an edge leads; `all` if any can have a better cause
+ * than those found.
  * @throws any error of the reader.
  */
 export async function findLinkedNamespaces(
@@ -54,7 +60,8 @@ export async function findLinkedNamespaces(
       linked.add(name);
     }
   });
-  // Most of the remaining words are parts of other names, so the history is only searched for them if a cause is lacking.
+  // Most of the remaining words are parts of other names, so the history is only searched for them if a cause is
+  // lacking.
   if (named.size > 0 && followed.some(({ suspects: [best] }) => !best || !isStrong(best))) {
     for (const name of await findDeletedNamespaces(facts, registry, named)) {
       linked.add(name);
@@ -80,7 +87,10 @@ const competingFields = /\.(replicas|parallelism|priority\w*|ports|hostNetwork|r
 /** The requests, in processors and bytes, from which new Pods can displace others. */
 const muchRoom = { cpu: 1, memory: 2 * 1024 ** 3 };
 
-/** Returns true for a change that can affect objects of other namespaces. Only those objects have the edges that lead to it. */
+/**
+ * Returns true for a change that can affect objects of other namespaces. Only those objects have the edges that lead to
+ * it.
+ */
 export function canAffectOthers({ cause: { object, action, fields }, traits }: Change): boolean {
   // The other exclusives are claims, which belong to one namespace.
   const takesHostPort = traits.exclusives?.some(each => /^\d+$/.test(each));
@@ -145,7 +155,10 @@ function listNamedNamespaces({ problem, suspects }: FollowedProblem): readonly s
   );
 }
 
-/** Returns the programs that the object waits for, and those that have written its suspects: their orders are often beside them. */
+/**
+ * Returns the programs that the object waits for, and those that have written its suspects: their orders are often
+ * beside them.
+ */
 function listPrograms({ problem, suspects }: FollowedProblem): readonly string[] {
   const objects = listEdges(problem).has('operatedBy') ? [problem.own, ...problem.surroundings] : [];
   const writers = suspects.filter(isByProgram).map(({ change }) => change.cause.writer ?? change.traits.manager ?? '');

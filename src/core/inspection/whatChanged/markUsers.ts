@@ -11,8 +11,8 @@ import { jsonOf } from './writtenObject';
 const maxNamespaces = 30;
 
 /**
- * Marks the changes of ConfigMaps and Secrets that nothing names, and the deletions of what something still needs. Those of system
- * namespaces are often read through the API instead.
+ * Marks the changes of ConfigMaps and Secrets that nothing names, and the deletions of what something still needs.
+ * Those of system namespaces are often read through the API instead.
  */
 export async function markUsers({ changes, until, source }: TimelineFacts, objects: ObjectReader): Promise<void> {
   const settings = changes.filter(

@@ -1,6 +1,9 @@
 /** When something happened, and what can be said about two such moments if a part of them is unknown. */
 
-/** When something happened. What is known only from the state of an object has no revision, and a plain etcd has no times. */
+/**
+ * When something happened. What is known only from the state of an object has no revision, and a plain etcd has no
+ * times.
+ */
 export interface Moment {
   readonly revision?: bigint | undefined;
   /** Milliseconds since 1970. */
@@ -39,8 +42,9 @@ export function isLongBefore(a: Moment, b: Moment, milliseconds: number): boolea
 const millisecondsPerRevision = 200;
 
 /**
- * Like {@link measureDelay}, but counts revisions if there are no times, as in a plain etcd. The guess groups writes and separates lasting
- * symptoms from brief ones. It is never shown, and must not decide the order of a change and a problem.
+ * Like {@link measureDelay}, but counts revisions if there are no times, as in a plain etcd. The guess groups writes
+ * and separates lasting symptoms from brief ones. It is never shown, and must not decide the order of a change and a
+ * problem.
  */
 export function estimateDelay(from: Moment, to: Moment): number | undefined {
   const delay = measureDelay(from, to);

@@ -25,7 +25,10 @@ export interface NamespacedDirectory {
   readonly path: string;
 }
 
-/** Returns those of Kubernetes, and those of the custom resources that have objects. @throws any error of the reader. */
+/**
+ * Returns those of Kubernetes, and those of the custom resources that have objects.
+ * @throws any error of the reader.
+ */
 export async function findNamespacedDirectories(
   reader: KeyspaceReader,
   registry: string,

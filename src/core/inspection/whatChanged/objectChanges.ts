@@ -1,10 +1,12 @@
 /**
  * Separates the changes of Kubernetes objects from the writes with which controllers react to them.
  *
- * For example, `kubectl set image` changes a Deployment: `takeChange` records that, and marks the Deployment. The controller then creates
- * a ReplicaSet. Its owner is marked, so `takeCreation` counts it as an effect and marks it too. Its Pods follow in the same way.
+ * For example, `kubectl set image` changes a Deployment: `takeChange` records that, and marks the Deployment. The
+ * controller then creates a ReplicaSet. Its owner is marked, so `takeCreation` counts it as an effect and marks it too.
+ * Its Pods follow in the same way.
  */
 
+import { presentItems } from '../../base/collections';
 import type { Write } from '../../keyspace/history/writeHistory';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { writeOrigin } from '../../kubernetes/diff';
@@ -66,7 +68,8 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Write)
   if (!place) {
     return;
   }
-  const [old, value] = [write.before(), write.value()];
+  const old = write.before();
+  const value = write.value();
   if (old && value && classesWithStatus.has(place.what) && differsOnlyInStatus(old, value)) {
     takeStatus(facts, subject, write);
     return;
@@ -76,7 +79,8 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Write)
     return;
   }
   const decoded = write.action === 'created' ? decodeCreated(place, value) : decodedIn(value, fieldsFor.comparison);
-  const [before, after] = [objectIn(old, fieldsFor.comparison), wholeObject(decoded)];
+  const before = objectIn(old, fieldsFor.comparison);
+  const after = wholeObject(decoded);
   const object = after ?? before;
   const kind = kindOf(place, textAt(object, 'kind'));
   const id = idOf(place.registry, { kind, namespace: place.namespace, name: place.name });
@@ -108,7 +112,10 @@ export function decodeCreated({ what, resource }: Place, value: Uint8Array | und
   return part && !part.problem ? part : decodedIn(value, fieldsFor.comparison);
 }
 
-/** Returns true for objects that only mirror others. Anybody can set an owner or a label, so only the usual resources count. */
+/**
+ * Returns true for objects that only mirror others. Anybody can set an owner or a label, so only the usual resources
+ * count.
+ */
 function isDerived({ place, object }: ObjectWrite): boolean {
   if (place.resource === 'apiservices') {
     const isLocal = !fieldAt(object, ['spec', 'service']);
@@ -132,7 +139,8 @@ function named({ place }: ObjectWrite, kind: string, name: string, namespace?: s
 /** Returns the possible ids of the owner of an object: in the same namespace, or cluster-scoped. */
 function ownerIds(seen: ObjectWrite): readonly string[] {
   const owner = ownerOf(seen.object);
-  const [kind, name] = [kindOfReference(owner), textAt(owner, 'name')];
+  const kind = kindOfReference(owner);
+  const name = textAt(owner, 'name');
   return kind && name ? [named(seen, kind, name, seen.place.namespace), named(seen, kind, name)] : [];
 }
 
@@ -210,10 +218,10 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
   // Only a DaemonSet removes its Pod from a node because of a label.
   const ways = textAt(ownerOf(object), 'kind') === 'DaemonSet' ? ['', 'labeled '] : [''];
   const nodes = node ? ways.map(way => way + named(seen, 'Node', node)) : [];
-  const containers = [
-    ...(place.namespace === undefined ? [] : [named(seen, 'Namespace', place.namespace)]),
+  const containers = presentItems([
+    place.namespace !== undefined && named(seen, 'Namespace', place.namespace),
     named(seen, 'CustomResourceDefinition', resourceNameOf(place)),
-  ]
+  ])
     .map(each => facts.marks.get(each))
     .filter(each => each?.change.cause.action === 'deleted');
   const marks = [...containers, ...[...owners, ...nodes].map(each => facts.marks.get(each))].filter(
@@ -291,7 +299,10 @@ function takeTermination(facts: TimelineFacts, subject: Subject, write: Write): 
 /** Milliseconds by which the last renewal of a Lease can be later than the time in an object. */
 const maxClockSkew = 2000;
 
-/** Handles a change whose earlier value is missing. Only managedFields can then show that it changed more than the status. */
+/**
+ * Handles a change whose earlier value is missing. Only managedFields can then show that it changed more than the
+ * status.
+ */
 function takeUnknownChange(seen: ObjectWrite, origin: ReturnType<typeof writeOrigin>): void {
   const { manager, notBefore = 0 } = origin?.kind === 'lastManager' ? origin : {};
   const isNow = notBefore >= (seen.facts.clock.now() ?? Number.POSITIVE_INFINITY) - maxClockSkew;
@@ -404,7 +415,9 @@ function findCause(seen: ObjectWrite, described: Opening, writer: string): Chang
   const isSystem = systemWriter.test(writer);
   const isScaled =
     (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && classifyScaling(before, after) !== undefined;
-  const leaders = [...ownerIds(seen), ...(isScaled ? [`scaled ${id}`] : [])].map(each => facts.marks.get(each)?.change);
+  const leaders = presentItems([...ownerIds(seen), isScaled && `scaled ${id}`]).map(
+    each => facts.marks.get(each)?.change,
+  );
   return personalWriter.test(writer) || kind === 'Pod' ? undefined : facts.latest(write, leaders);
 }
 
@@ -433,7 +446,8 @@ function canHaveEffects(change: Change, earlier: Change | undefined): boolean {
   if (rolloutKinds.has(object?.kind ?? '') && fields.length > 0 && !omittedFields) {
     return fields.some(({ path }) => /^spec\.(template|replicas|paused|updateStrategy|ordinals)/.test(path));
   }
-  // An operator can take orders from an annotation, but what is under way remains the work of the edit that has begun it.
+  // An operator can take orders from an annotation, but what is under way remains the work of the edit that has begun
+  // it.
   return !isOnlyMetadata(change) || (object?.kind !== 'Node' && earlier?.cause.action !== 'changed');
 }
 
@@ -454,8 +468,8 @@ function countRemovals({ kind, before, after }: ObjectWrite): number {
 }
 
 /**
- * Adds the taints of a node to its changed fields, because "spec.taints added" does not say which. This is done only for nodes, because
- * `after` is not concealed.
+ * Adds the taints of a node to its changed fields, because "spec.taints added" does not say which. This is done only
+ * for nodes, because `after` is not concealed.
  */
 function withTaints(described: Opening, { place, before, after }: ObjectWrite): Opening {
   if (place.what !== 'node') {
@@ -475,7 +489,10 @@ function withTaints(described: Opening, { place, before, after }: ObjectWrite): 
   return { ...described, fields };
 }
 
-/** The first changes of the same fields by one known writer are each recorded. Further ones are a habit, and are only counted. */
+/**
+ * The first changes of the same fields by one known writer are each recorded. Further ones are a habit, and are only
+ * counted.
+ */
 function openChange(seen: ObjectWrite, opening: Opening): Change {
   const { facts, subject, write, kind } = seen;
   const { writer, fields = [] } = opening;
@@ -486,7 +503,8 @@ function openChange(seen: ObjectWrite, opening: Opening): Change {
   if (!last || subject.streak?.signature !== signature) {
     subject.streak = { signature, count: 0 };
   }
-  // Of two writes within a second, the second records no writer. Such a write counts as the same client's only in a habit.
+  // Of two writes within a second, the second records no writer. Such a write counts as the same client's only in a
+  // habit.
   if (++subject.streak.count >= periodicTimes && last?.id === seen.id) {
     facts.add(last, subject, write);
     last.times++;

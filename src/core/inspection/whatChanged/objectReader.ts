@@ -16,7 +16,10 @@ const maxListed = 500;
 /** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
 const maxGeneratedName = 58;
 
-/** Reads the objects around a problem. What is compacted or not permitted is treated as unknown, because the timeline is of use without it. */
+/**
+ * Reads the objects around a problem. What is compacted or not permitted is treated as unknown, because the timeline is
+ * of use without it.
+ */
 export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;
@@ -42,7 +45,10 @@ export class ObjectReader {
     return (await this.entries(prefix, revision)).filter(each => each !== undefined);
   }
 
-  /** Returns the Pods that match a selector. In a namespace with too many, it checks those that begin with the name of their workload. */
+  /**
+   * Returns the Pods that match a selector. In a namespace with too many, it checks those that begin with the name of
+   * their workload.
+   */
   async pods(
     { registry, namespace, name = '' }: Record<'registry' | 'namespace' | 'name', string | undefined>,
     selectors: readonly (JsonValue | undefined)[],

@@ -28,7 +28,10 @@ export interface Traits {
   readonly exclusives?: readonly string[];
   /** How much more of each resource its Pods request together, in cores or bytes. */
   readonly addedRequests?: Readonly<Record<string, number>>;
-  /** The programs that must act on it, as it names them: in finalizers and gates, as its scheduler, its driver or its API group. */
+  /**
+   * The programs that must act on it, as it names them: in finalizers and gates, as its scheduler, its driver or its
+   * API group.
+   */
   readonly operators?: readonly string[];
   /** True for the kinds from which operators take their orders. */
   readonly isInput?: boolean;
@@ -51,7 +54,10 @@ export interface Traits {
   readonly scaled?: 'up' | 'down' | 'toZero' | undefined;
   /** True for a template that has no ready Pod, while the Pods of an earlier one still run. */
   readonly isStuck?: boolean;
-  /** True for the return to an earlier template, and for the rollout that it undoes. After a compaction, that is the only trace of a rollout that has failed. */
+  /**
+   * True for the return to an earlier template, and for the rollout that it undoes. After a compaction, that is the
+   * only trace of a rollout that has failed.
+   */
   readonly isPartOfRollback?: boolean;
 }
 

@@ -38,7 +38,10 @@ export function takePlain(facts: TimelineFacts, subject: Subject, write: Write):
   }
 }
 
-/** etcd deletes all keys of a lease in one revision. If a key of it was there afterwards, a client has deleted the others. */
+/**
+ * etcd deletes all keys of a lease in one revision. If a key of it was there afterwards, a client has deleted the
+ * others.
+ */
 export function checkEndedLeases({ changes, etcdLeases }: TimelineFacts): void {
   for (const change of changes.filter(({ cause }) => cause.action === 'leaseEnded')) {
     const { revision = 0n, keys = 0 } = etcdLeases.get(`${change.cause.lease}`) ?? {};
@@ -48,8 +51,12 @@ export function checkEndedLeases({ changes, etcdLeases }: TimelineFacts): void {
   }
 }
 
-/** The number of writes of one key whose values are parsed and compared, and the maximum size of a parsed value in bytes. */
-const [maxChecked, maxParsed] = [100, 64 * 1024];
+/**
+ * The number of writes of one key whose values are parsed and compared, and the maximum size of a parsed value in
+ * bytes.
+ */
+const maxChecked = 100;
+const maxParsed = 64 * 1024;
 
 function takeChange(
   facts: TimelineFacts,
@@ -62,7 +69,8 @@ function takeChange(
   const { streak } = subject;
   const last = subject.changes?.at(-1);
   const isHabit = last !== undefined && !last.isDropped && streak.count >= periodicTimes;
-  const [before, after] = isHabit && streak.count > maxChecked ? [] : [write.before(), write.value()];
+  const before = isHabit && streak.count > maxChecked ? undefined : write.before();
+  const after = isHabit && streak.count > maxChecked ? undefined : write.value();
   const described = () => (before ? facts.describe(write.key, before, after) : { action: 'changed' as const });
   if (hasNewLease) {
     const action = write.lease() === 0n ? 'leaseRemoved' : 'leaseAdded';

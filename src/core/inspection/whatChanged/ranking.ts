@@ -1,4 +1,7 @@
-/** Walks from each problem back to the changes that can explain it, and orders the lines: the causes of the worst problem first. */
+/**
+ * Walks from each problem back to the changes that can explain it, and orders the lines: the causes of the worst
+ * problem first.
+ */
 
 import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
@@ -59,7 +62,9 @@ function weighSymptom({ object, symptom, count, isStopped, hasNeverWorked }: Wei
   return symptom === 'noEndpoints' ? weights.noEndpoints : 1 + Math.log2(count) * weights.perDoubling;
 }
 
-/** A rollout without a ready Pod after this many milliseconds is not a problem yet, but more suspect than other changes. */
+/**
+ * A rollout without a ready Pod after this many milliseconds is not a problem yet, but more suspect than other changes.
+ */
 const usualStart = 5000;
 
 /** A rollout is not called healthy if a Pod fails within this many milliseconds. */
@@ -67,7 +72,10 @@ const maxFailureDelay = 60_000;
 
 type SharesLine = (first: Change, change: Change) => boolean;
 
-/** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged, if they can share a line. */
+/**
+ * Returns the changes with a role first, then the others by their concern. Changes of one group and one role are
+ * merged, if they can share a line.
+ */
 export function rank(
   facts: TimelineFacts,
   { relations: found, problems }: Causes,
@@ -151,7 +159,10 @@ export async function findCauses(facts: TimelineFacts, problems: readonly Depend
   return { problems, relations, follow };
 }
 
-/** Returns how far up a role moves a line. It decides nothing about causes: the first suspect of a problem comes before its second. */
+/**
+ * Returns how far up a role moves a line. It decides nothing about causes: the first suspect of a problem comes before
+ * its second.
+ */
 function weighRelation({ role, problem, place }: Relation, spanStart: number | undefined): number {
   const ofProblem = weighProblem(problem, spanStart);
   return {
@@ -222,7 +233,10 @@ function ordered(
   return lines.sort((a, b) => b.score - a.score || b.change.number - a.change.number);
 }
 
-/** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: they can matter even if no problem points to them. */
+/**
+ * A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: they can matter even
+ * if no problem points to them.
+ */
 function isMerged(first: Change, change: Change): boolean {
   const { action, object, neededBy, trafficRisk } = change.cause;
   if (action === 'changed') {

@@ -1,10 +1,10 @@
 /**
- * Finds changes and problems without a history: in `managedFields`, creation times, earlier ReplicaSets, Events and an audit log. Kubernetes
- * compacts every five minutes, and people are paged after ten.
+ * Finds changes and problems without a history: in `managedFields`, creation times, earlier ReplicaSets, Events and an
+ * audit log. Kubernetes compacts every five minutes, and people are paged after ten.
  */
 
 import { bytesFromText, equalBytes, latin1FromBytes } from '../../base/bytes';
-import { groupBy } from '../../base/collections';
+import { groupBy, presentItems } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
 import { mapAtOnce } from '../../base/limiter';
 import type { Write } from '../../keyspace/history/writeHistory';
@@ -50,7 +50,8 @@ interface Candidate extends Sample {
 /** The number of objects whose changes are read, the newest first. */
 const maxCandidates = 2000;
 /** How far back a span without a start reaches, and how far two times of one request can differ, in milliseconds. */
-const [defaultSpan, tolerance] = [3_600_000, 2000];
+const defaultSpan = 3_600_000;
+const tolerance = 2000;
 
 /**
  * Adds what the objects at the end of the span show about the time before its history.
@@ -97,7 +98,8 @@ export async function addRecorded(
   const known = groupBy(facts.changes, ({ id }) => id);
   const idAt = ({ place }: Candidate) => idOf(place.registry, { ...place, kind: kindOf(place) });
   const scaledAt = (candidate: Candidate) => scalings.get(idAt(candidate));
-  // A later write, such as a repair, replaces the records of the earlier ones. A Deployment has those of its ReplicaSets.
+  // A later write, such as a repair, replaces the records of the earlier ones. A Deployment has those of its
+  // ReplicaSets.
   const isOverwritten = (each: Candidate) =>
     facts.since > 1n && each.place.resource !== 'deployments' && known.get(idAt(each))?.[0]?.cause.action === 'changed';
   candidates = candidates.map(each => ({
@@ -127,7 +129,10 @@ export async function addRecorded(
   return from;
 }
 
-/** Returns true if a write that has recorded no time is the same as a recorded change. Leases date it to about ten seconds. */
+/**
+ * Returns true if a write that has recorded no time is the same as a recorded change. Leases date it to about ten
+ * seconds.
+ */
 function isUndated(
   { clock }: TimelineFacts,
   { cause, moment }: Change,
@@ -141,7 +146,9 @@ function isUndated(
   return isEstimated && isNear && cause.action === action && fields.every(isSet);
 }
 
-/** How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds. */
+/**
+ * How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds.
+ */
 const maxDelay = 60_000;
 
 /** Counts a change as an effect if its owner was changed just before, and a scaling if its autoscaler was. */
@@ -149,10 +156,8 @@ function followControllers({ changes, reached }: TimelineFacts): void {
   const idBeside = ({ id, cause }: Change, other: Traits['target']) =>
     other && idOf(id.split(' ')[0] ?? '', { ...cause.object, ...other });
   const edits = changes.filter(({ cause }) => cause.action === 'changed');
-  const [byId, byTarget] = [
-    groupBy(edits, ({ id }) => id),
-    groupBy(edits, change => idBeside(change, change.traits.target)),
-  ];
+  const byId = groupBy(edits, ({ id }) => id);
+  const byTarget = groupBy(edits, change => idBeside(change, change.traits.target));
   for (const change of edits.filter(({ cause }) => cause.isRecorded && !/^kubectl-/.test(cause.writer ?? ''))) {
     const leaders = [
       byId.get(idBeside(change, change.traits.owner) ?? '-'),
@@ -172,8 +177,12 @@ function followControllers({ changes, reached }: TimelineFacts): void {
   }
 }
 
-/** Milliseconds. A leader renews its Lease every two seconds. A much older one can remain from before leader election was turned off. */
-const [minSilence, maxSilence] = [60_000, 24 * 3600_000];
+/**
+ * Milliseconds. A leader renews its Lease every two seconds. A much older one can remain from before leader election
+ * was turned off.
+ */
+const minSilence = 60_000;
+const maxSilence = 24 * 3600_000;
 
 /** Records that a part of the control plane has stopped, if its last renewals are compacted. */
 function takeLeader(facts: TimelineFacts, place: Place, write: Write): void {
@@ -292,10 +301,10 @@ async function readOpenings(
   const grace = (numberAt(object, 'metadata', 'deletionGracePeriodSeconds') ?? 0) * 1000;
   const failure = failureOf(place, object);
   const sets = kind === 'Deployment' ? await readReplicaSets(facts, objects, place, object) : [];
-  const exact: Opening[] = [
-    ...(ownerOf(object) ? [] : [{ action: 'created' as const, time: created }]),
+  const exact: Opening[] = presentItems([
+    !ownerOf(object) && { action: 'created' as const, time: created },
     ...templateChanges(facts, candidate, object, { own: sets, scalings }),
-  ];
+  ]);
   const isNear = (a: number | undefined, b: number | undefined) => Math.abs((a ?? Number.NaN) - (b ?? 0)) <= tolerance;
   const requested = requestedScalings(scalings, sets);
   for (const [index, { time, from, to, isPartial }] of requested.entries()) {
@@ -344,7 +353,7 @@ async function readOpenings(
         },
       };
     });
-  return [
+  return presentItems([
     ...exact.map(each => {
       const writers = entries.filter(author => isAuthor(author, each));
       const [own, other] = writers;
@@ -354,12 +363,13 @@ async function readOpenings(
         : { ...each, writer: each.action === 'created' ? systemCreator : undefined };
     }),
     ...vague.filter(({ fields = [] }) => fields.length > 0),
-    ...(deleted === undefined ? [] : [{ action: 'deleted' as const, time: deleted - grace }]),
-    ...(failure ? [{ action: 'failed' as const, time: timeAt(failure, 'lastTransitionTime') }] : []),
-  ].map(each => ({ ...common, ...each }));
+    deleted !== undefined && { action: 'deleted' as const, time: deleted - grace },
+    failure ? { action: 'failed' as const, time: timeAt(failure, 'lastTransitionTime') } : undefined,
+  ]).map(each => ({ ...common, ...each }));
 }
 
-const [maxFields, maxOwned] = [8, 200];
+const maxFields = 8;
+const maxOwned = 200;
 
 /** Returns the fields in the format FieldsV1, what is not metadata first. A list counts as one field. */
 function ownedFields(fields: JsonObject): readonly FieldChange[] {
@@ -371,7 +381,9 @@ function ownedFields(fields: JsonObject): readonly FieldChange[] {
       name.startsWith('f:') && isJsonObject(member) ? [{ path: [...path, name.slice(2)], fields: member }] : [],
     );
     found.push(...below.slice(0, maxOwned - found.length));
-    paths.push(...(below.length === 0 && path.length > 0 ? [pathText(path)] : []));
+    if (below.length === 0 && path.length > 0) {
+      paths.push(pathText(path));
+    }
   }
   return paths
     .filter(path => !/^type$/.test(path))
@@ -417,16 +429,18 @@ function templateChanges(
   const rollouts = own.flatMap((each, index) => {
     const [first = numberOf(each)] = earlierNumbersOf(each);
     const last = each === own.at(-1) ? rollbackTime(scalings, own, Math.max(...written)) : undefined;
-    return [
-      ...(first > 1 ? [{ index, number: first, time: timeAt(each, 'metadata', 'creationTimestamp') }] : []),
-      ...(first < numberOf(each) ? [{ index, number: numberOf(each), time: last }] : []),
-    ];
+    return presentItems([
+      first > 1 && { index, number: first, time: timeAt(each, 'metadata', 'creationTimestamp') },
+      first < numberOf(each) && { index, number: numberOf(each), time: last },
+    ]);
   });
   const rollbacks = own.flatMap(set => [...earlierNumbersOf(set), numberOf(set)].slice(1));
   return rollouts.map(({ index, number, time }) => {
-    // The template before this one has a later place in the list if it was used again, and none if its ReplicaSet was deleted.
+    // The template before this one has a later place in the list if it was used again, and none if its ReplicaSet was
+    // deleted.
     const former = own.findIndex(set => [numberOf(set), ...earlierNumbersOf(set)].includes(number - 1));
-    const [before, after] = [templates[former], templates[index]];
+    const before = templates[former];
+    const after = templates[index];
     const traits = {
       ...readTraits('Deployment', before, after),
       isStuck: lastReady >= 0 && lastReady < index,
@@ -445,7 +459,9 @@ const fieldsOfTools = new Map([
   ['kubectl-annotate', 'metadata.annotations'],
 ]);
 
-/** Adds the requests of people and pipelines that have left no trace in an object: deletions, removed fields, scalings. */
+/**
+ * Adds the requests of people and pipelines that have left no trace in an object: deletions, removed fields, scalings.
+ */
 export function addAudited(facts: TimelineFacts, entries: readonly AuditEntry[], from: number, registry: string): void {
   const byId = groupBy(facts.changes, ({ id }) => id);
   for (const entry of entries) {

@@ -1,6 +1,6 @@
 /**
- * Handles Leases, Events and keys that are written all the time. They are only counted, unless they stop, come in bursts or are
- * warnings.
+ * Handles Leases, Events and keys that are written all the time. They are only counted, unless they stop, come in
+ * bursts or are warnings.
  */
 
 import { equalBytes, indexOfBytes } from '../../base/bytes';
@@ -24,7 +24,8 @@ import { fieldsFor, objectIn, reasonIn } from './writtenObject';
 
 /** The length of a burst, in milliseconds. The next line has the numbers of writes and of Events that make one. */
 const burstSpan = 30_000;
-const [hotWrites, floodEvents] = [40, 100];
+const hotWrites = 40;
+const floodEvents = 100;
 
 /** Counts a write. Returns true if there were `max` writes within `burstSpan`, or in total if no time is known. */
 function isBurst({ clock }: TimelineFacts, subject: Subject, max: number): boolean {
@@ -75,7 +76,8 @@ export function takeInternal(facts: TimelineFacts, { place }: Subject): void {
 /** The maximum number of tracked Leases. Kubernetes supports at most 5,000 nodes. */
 const maxLeases = 6000;
 /** The first 200 renewals of a Lease are checked for a new holder, and then every 16th. */
-const [allChecked, checkStride] = [200, 16];
+const allChecked = 200;
+const checkStride = 16;
 
 function holderIn(value: Uint8Array | undefined): string | undefined {
   return textAt(objectIn(value, fieldsFor.lease), 'spec', 'holderIdentity');
@@ -108,7 +110,8 @@ export function takeLease(facts: TimelineFacts, subject: Subject, write: Write):
     namespace !== 'kube-node-lease' &&
     (renewals.count < allChecked || renewals.count % checkStride === 0)
   ) {
-    const [earlier, holder] = [renewals.holder ?? holderIn(write.before()), holderIn(write.value())];
+    const earlier = renewals.holder ?? holderIn(write.before());
+    const holder = holderIn(write.value());
     renewals.holder = holder || earlier;
     if (earlier && holder && earlier !== holder) {
       const last = subject.changes?.at(-1);
@@ -128,14 +131,16 @@ export function takeLease(facts: TimelineFacts, subject: Subject, write: Write):
 }
 
 /** A Lease counts as silent after 4 missed renewals, but not before 15 seconds. */
-const [missedRenewals, minSilence] = [4, 15_000];
+const missedRenewals = 4;
+const minSilence = 15_000;
 
 /** Adds a line for each Lease that was no longer renewed at the end of the span, while others were. */
 export function findSilentLeases(facts: TimelineFacts): void {
   const now = facts.clock.now();
   for (const subject of facts.leases.values()) {
     const { first, last, count = 0 } = subject.renewals ?? {};
-    const [from, to] = first && last && count >= 3 ? [renewalTime(first), renewalTime(last)] : [];
+    const from = first && last && count >= 3 ? renewalTime(first) : undefined;
+    const to = first && last && count >= 3 ? renewalTime(last) : undefined;
     if (last && now !== undefined && from !== undefined && to !== undefined) {
       const silence = now - to;
       if (silence > Math.max(minSilence, (missedRenewals * (to - from)) / (count - 1))) {
@@ -149,7 +154,8 @@ export function findSilentLeases(facts: TimelineFacts): void {
 
 const marks = [Buffer.from('Warning'), Buffer.from('Preempted')];
 /** Every Event is read until 2,000 warnings are found, and then every 32nd. */
-const [maxWarnings, warningStride] = [2000, 32];
+const maxWarnings = 2000;
+const warningStride = 32;
 
 export function takeEvent(facts: TimelineFacts, subject: Subject, write: Write): void {
   const isFlood = write.action !== 'deleted' && takeFlood(facts, subject, write);

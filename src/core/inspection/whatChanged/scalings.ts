@@ -13,7 +13,10 @@ export interface Scaling {
 const maxScaled = 20_000;
 const scalingReason = Buffer.from('ScalingReplicaSet');
 
-/** A write to `scale` records no time, so only this Event of the Deployment controller has one (pkg/controller/deployment/sync.go). */
+/**
+ * A write to `scale` records no time, so only this Event of the Deployment controller has one
+ * (pkg/controller/deployment/sync.go).
+ */
 export function takeScaling({ registry, namespace }: Place, value: Uint8Array, scalings: Map<string, Scaling[]>): void {
   const event = Buffer.from(value).includes(scalingReason) ? objectIn(value) : undefined;
   // Before Kubernetes 1.32, the new number came first.
@@ -38,8 +41,8 @@ export function takeScaling({ registry, namespace }: Place, value: Uint8Array, s
 }
 
 /**
- * Returns the scalings that are no steps of a rollout. With `isPartial`, other ReplicaSets had Pods too, so the numbers are not those of
- * the Deployment.
+ * Returns the scalings that are no steps of a rollout. With `isPartial`, other ReplicaSets had Pods too, so the numbers
+ * are not those of the Deployment.
  * @param sets Its ReplicaSets, the current one last.
  */
 export function requestedScalings(scalings: readonly Scaling[], sets: readonly JsonObject[]) {
@@ -73,8 +76,10 @@ function isProportional(...steps: readonly Scaling[]): boolean {
 }
 
 /**
- * Returns when a Deployment went back to the last of its ReplicaSets, in milliseconds since 1970; undefined if nothing shows that.
- * @param written The last write of a manager of its template. That can be a later one, and the removal of a field records none.
+ * Returns when a Deployment went back to the last of its ReplicaSets, in milliseconds since 1970; undefined if nothing
+ * shows that.
+ * @param written The last write of a manager of its template. That can be a later one, and the removal of a field
+ * records none.
  */
 export function rollbackTime(scalings: readonly Scaling[], sets: readonly JsonObject[], written: number) {
   const [former, current] = sets.slice(-2);

@@ -24,11 +24,16 @@ export interface Sign extends Pick<ObjectProblem, 'isUnnoticed' | 'hasNeverWorke
   readonly missing?: number;
   /** True for what is normal for a moment, such as a Pod that starts. It is a problem only if it lasts. */
   readonly isPending?: boolean;
-  /** True for what some clusters have for weeks. It is a problem only after a change in the span, or if the user asks about it. */
+  /**
+   * True for what some clusters have for weeks. It is a problem only after a change in the span, or if the user asks
+   * about it.
+   */
   readonly canBeIntended?: boolean;
 }
 
-/** The reasons with which a kubelet reports a container that does not run (pkg/kubelet/container, pkg/kubelet/images). */
+/**
+ * The reasons with which a kubelet reports a container that does not run (pkg/kubelet/container, pkg/kubelet/images).
+ */
 const containerSymptoms: readonly (readonly [RegExp, Symptom])[] = [
   [/^OOMKilled$/, 'memory'],
   [/Image/, 'image'],
@@ -37,12 +42,14 @@ const containerSymptoms: readonly (readonly [RegExp, Symptom])[] = [
 ];
 
 export function signOfCondition(symptom: Symptom, condition: JsonValue | undefined): Sign {
-  const [reason, message] = [reasonIn(textAt(condition, 'reason')), textAt(condition, 'message')];
+  const reason = reasonIn(textAt(condition, 'reason'));
+  const message = textAt(condition, 'message');
   return { symptom, reason, message, time: timeAt(condition, 'lastTransitionTime') };
 }
 
 export function signOfPod(pod: JsonObject): Sign | undefined {
-  const [disruption, ready] = [conditionOf(pod, 'DisruptionTarget', 'True'), conditionOf(pod, 'Ready')];
+  const disruption = conditionOf(pod, 'DisruptionTarget', 'True');
+  const ready = conditionOf(pod, 'Ready');
   // A drain asks the eviction API, which respects the budgets. It is a problem only if a replacement does not run.
   if (disruption && textAt(disruption, 'reason') !== 'EvictionByEvictionAPI') {
     const isPreempted = textAt(disruption, 'reason') === 'PreemptionByScheduler';
@@ -77,13 +84,16 @@ export function signOfPod(pod: JsonObject): Sign | undefined {
 }
 
 /** A loop has at least two restarts, and a kubelet waits at most five minutes before the next one. */
-const [minRestarts, maxRestartAge] = [2, 5 * 60_000];
+const minRestarts = 2;
+const maxRestartAge = 5 * 60_000;
 
 /** Returns the sign of a Pod that is ready only between two crashes. */
 export function signOfRestarts(pod: JsonObject, now: number | undefined): Sign | undefined {
   for (const container of listAt(pod, 'status', 'containerStatuses').slice(0, 50)) {
     const last = fieldAt(container, ['lastState', 'terminated']);
-    const [reason, started, time] = [textAt(last, 'reason'), timeAt(last, 'startedAt'), timeAt(last, 'finishedAt')];
+    const reason = textAt(last, 'reason');
+    const started = timeAt(last, 'startedAt');
+    const time = timeAt(last, 'finishedAt');
     const symptom = containerSymptoms.find(([pattern]) => pattern.test(reason ?? ''))?.[1];
     // A container that has run for long before it failed is not in a loop.
     const isLooping = (now ?? Number.NaN) - (started ?? Number.NaN) <= maxRestartAge;
@@ -116,9 +126,13 @@ export function signOfWorkload(workload: JsonObject): Sign | undefined {
     : (signOfRollout(workload) ?? signOfOther(workload));
 }
 
-/** Returns the sign of a rollout that its own settings hold back, or whose deadline has passed (pkg/controller/deployment/progress.go). */
+/**
+ * Returns the sign of a rollout that its own settings hold back, or whose deadline has passed
+ * (pkg/controller/deployment/progress.go).
+ */
 function signOfRollout(workload: JsonObject): Sign | undefined {
-  const [spec, status] = [objectAt(workload, 'spec'), objectAt(workload, 'status')];
+  const spec = objectAt(workload, 'spec');
+  const status = objectAt(workload, 'status');
   const wanted = numberAt(spec, 'replicas') ?? numberAt(status, 'desiredNumberScheduled') ?? 0;
   const updated = numberAt(status, 'updatedReplicas') ?? numberAt(status, 'updatedNumberScheduled') ?? 0;
   const isReady = (numberAt(status, 'readyReplicas') ?? numberAt(status, 'numberReady')) === wanted;
@@ -134,7 +148,9 @@ function signOfRollout(workload: JsonObject): Sign | undefined {
   return expired ? signOfCondition('stalled', expired) : undefined;
 }
 
-/** The conditions of a namespace that cannot be emptied, the most specific first (pkg/controller/namespace/deletion). */
+/**
+ * The conditions of a namespace that cannot be emptied, the most specific first (pkg/controller/namespace/deletion).
+ */
 const deletionFailures = [
   'DeletionDiscoveryFailure',
   'DeletionContentFailure',
@@ -171,7 +187,8 @@ export function signOfSlice(slice: JsonObject): Sign | undefined {
 
 export function hasEndpoints(slice: JsonObject): boolean {
   const isReady = listAt(slice, 'endpoints').some(each => fieldAt(each, ['conditions', 'ready']) !== false);
-  // If no container has the port that a Service names, its slice has an empty list. A headless Service can have no port at all.
+  // If no container has the port that a Service names, its slice has an empty list. A headless Service can have no port
+  // at all.
   const isHeadless = fieldAt(slice, ['metadata', 'labels', 'service.kubernetes.io/headless']) !== undefined;
   return isReady && (isHeadless || listAt(slice, 'ports').length > 0);
 }
@@ -182,7 +199,8 @@ function signOfNode(node: JsonObject): Sign | undefined {
 }
 
 function signOfClaim(claim: JsonObject): Sign | undefined {
-  // A new claim is stored without a phase, and the API server adds Pending when it reads it (findings/kubernetes-claim-phase.sh).
+  // A new claim is stored without a phase, and the API server adds Pending when it reads it
+  // (findings/kubernetes-claim-phase.sh).
   const phase = textAt(claim, 'status', 'phase');
   return phase === undefined || phase === 'Pending' || phase === 'Lost'
     ? { symptom: 'waiting', reason: phase, isPending: true }

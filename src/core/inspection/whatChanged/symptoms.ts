@@ -1,4 +1,6 @@
-/** Finds problems: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait. */
+/**
+ * Finds problems: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait.
+ */
 
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Write } from '../../keyspace/history/writeHistory';
@@ -34,11 +36,18 @@ const maxProblems = 4000;
 const maxUnsettled = 10_000;
 const maxMessages = 4;
 const maxMessage = 1024;
-/** How long a Pod can take to start or to stop before that is a problem, and how long a controller can take to act, in milliseconds. */
-const [patience, controllerPatience] = [20_000, 10_000];
+/**
+ * How long a Pod can take to start or to stop before that is a problem, and how long a controller can take to act, in
+ * milliseconds.
+ */
+const patience = 20_000;
+const controllerPatience = 10_000;
 /** Milliseconds in which a controller usually writes the status for a new spec. */
 const usualReaction = 5000;
-/** The same symptom within this many milliseconds after its end is the same problem: a Pod that crashes is ready in between. */
+/**
+ * The same symptom within this many milliseconds after its end is the same problem: a Pod that crashes is ready in
+ * between.
+ */
 const maxRelief = 60_000;
 /** How long a Service that never had an endpoint counts as unhealthy, in milliseconds. */
 const maxNewService = 3600_000;
@@ -103,7 +112,8 @@ function observeSlice(facts: TimelineFacts, subject: Subject, write: Write, valu
 
 /** Adds the problem that ends when a controller writes the first status long after a change of its workload. */
 function observeLateAnswer(facts: TimelineFacts, subject: Subject, write: Write): void {
-  const [last, start = {}] = [facts.unsettled.get(write.id)?.write, subject.changedAt];
+  const last = facts.unsettled.get(write.id)?.write;
+  const start = subject.changedAt ?? {};
   const isLate =
     last && last.revision === start.revision && (facts.clock.now() ?? 0) - (start.time ?? Number.NaN) >= patience;
   const workload = isLate && objectIn(last.value(), fieldsFor.state);
@@ -162,7 +172,10 @@ function observePod(facts: TimelineFacts, subject: Subject, write: Write, value:
   }
 }
 
-/** Notes if a program sets the same values for the third time, within two minutes. {@link settle} decides whether that has ended. */
+/**
+ * Notes if a program sets the same values for the third time, within two minutes. {@link settle} decides whether that
+ * has ended.
+ */
 export function observeContest(
   facts: TimelineFacts,
   { place, changes = [] }: Subject,
@@ -322,7 +335,8 @@ export function observeState(
     return;
   }
   const written = lastWritten(object);
-  // A ReplicaSet whose status is much newer than its spec has lost its Pods then, as in a namespace that is being deleted.
+  // A ReplicaSet whose status is much newer than its spec has lost its Pods then, as in a namespace that is being
+  // deleted.
   const hasLostPods = object.kind === 'ReplicaSet' && isLongBefore(changedAt ?? {}, { time: written }, usualReaction);
   const start =
     sign.time !== undefined && (sign.symptom !== 'notReady' || !sign.isPending)
@@ -350,7 +364,10 @@ export function observeState(
 /** The name of a Pod begins with that of its owner, which is cut if it is long. */
 const podOwnerId = ({ registry, namespace }: Place, owner: string) => `${registry} ${namespace} ${owner.slice(0, 40)}`;
 
-/** Adds the problem of a workload whose controller has not noticed that Pods are gone, unless that has only just happened. */
+/**
+ * Adds the problem of a workload whose controller has not noticed that Pods are gone, unless that has only just
+ * happened.
+ */
 export function observeLostPods(
   facts: TimelineFacts,
   subject: Subject,
@@ -366,7 +383,10 @@ export function observeLostPods(
   }
 }
 
-/** The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every ten seconds. */
+/**
+ * The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every
+ * ten seconds.
+ */
 const minSilence = 5000;
 
 /** A node that fails is a change: it explains the problems of its Pods, and nothing in etcd explains it. */
@@ -392,7 +412,8 @@ function observeNode(facts: TimelineFacts, subject: Subject, place: Place, write
   const condition = conditionOf(node, 'Ready');
   const leaseId = `${place.registry}/leases/kube-node-lease/${place.name}`;
   const renewed = facts.leases.get(leaseId)?.renewals?.last;
-  const [time, last] = [timeAt(condition, 'lastTransitionTime'), renewed && renewalTime(renewed)];
+  const time = timeAt(condition, 'lastTransitionTime');
+  const last = renewed && renewalTime(renewed);
   const pause = (time ?? facts.clock.now() ?? 0) - (last ?? Number.POSITIVE_INFINITY);
   // `Unknown` means that the kubelet is silent. A kubelet that reports a failure itself sets `False`.
   const silence = textAt(condition, 'status') === 'Unknown' && pause >= minSilence ? pause : undefined;

@@ -5,7 +5,8 @@ import type { TimelineLine } from './changeTimeline';
 import { fieldsFor, objectIn } from './writtenObject';
 
 /** The first 2,000 renewals are decoded, and then every 256th. */
-const [allRead, stride] = [2000, 256];
+const allRead = 2000;
+const stride = 256;
 
 /** The maximum uncertainty of a time, in milliseconds. A write with a larger one gets only bounds. */
 const maxSpan = 60_000;
@@ -17,8 +18,8 @@ export interface RenewalsAround {
 }
 
 /**
- * Estimates the times of writes during a pass. etcd stores no times, but Kubernetes writes the current time into its Leases every few
- * seconds.
+ * Estimates the times of writes during a pass. etcd stores no times, but Kubernetes writes the current time into its
+ * Leases every few seconds.
  */
 export class TimelineClock {
   /** The time of the first renewal in the span. */
@@ -79,8 +80,8 @@ export class TimelineClock {
   }
 
   /**
-   * Returns the time of a write, or its bounds, after the pass. The renewal before the write is not enough: no renewals follow while the
-   * API servers are down, or after a restore.
+   * Returns the time of a write, or its bounds, after the pass. The renewal before the write is not enough: no renewals
+   * follow while the API servers are down, or after a restore.
    */
   timeOf(
     revision: bigint,

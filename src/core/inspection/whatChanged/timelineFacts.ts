@@ -1,4 +1,7 @@
-/** What one pass over the writes has found: changes, problems, and what is known about each key. All of it has a size limit. */
+/**
+ * What one pass over the writes has found: changes, problems, and what is known about each key. All of it has a size
+ * limit.
+ */
 
 import { LRUCache } from 'lru-cache';
 import { bytesFromText } from '../../base/bytes';
@@ -61,7 +64,10 @@ export interface Subject {
   streak?: { readonly signature: string; count: number };
   /** The change that explains why the object is being deleted, or `true` if that is routine. */
   terminating?: Change | true | undefined;
-  /** The uid of the object that was deleted. The API server never reuses a uid, so an object that has it again was restored. */
+  /**
+   * The uid of the object that was deleted. The API server never reuses a uid, so an object that has it again was
+   * restored.
+   */
   deletedUid?: string | undefined;
   renewals?: Renewals | undefined;
   /** Its etcd lease, if a write has shown it. */
@@ -149,14 +155,18 @@ export interface Opening extends Partial<Omit<TimelineCause, 'key' | 'object'>> 
   readonly traits?: Traits | undefined;
 }
 
-/** How long after its last write a change can explain further writes, in milliseconds. Pods are evicted five minutes after their node fails. */
+/**
+ * How long after its last write a change can explain further writes, in milliseconds. Pods are evicted five minutes
+ * after their node fails.
+ */
 const maxDelay = 10 * 60_000;
 /** The maximum pause between two changes of one group, in milliseconds. Leases show the time only every ten seconds. */
 export const maxPause = 15_000;
 /** Milliseconds by which the clock of an API server can be behind those of the nodes and of this machine. */
 const maxBehind = 5 * 60_000;
 const maxChanges = 4000;
-const [maxReached, maxReachedWrites] = [1000, 4];
+const maxReached = 1000;
+const maxReachedWrites = 4;
 /** The number of changes of one group that are kept apart. The others are only counted. */
 const maxOfGroup = 100;
 const maxFields = 8;
@@ -167,10 +177,16 @@ export class TimelineFacts {
   readonly clock: TimelineClock;
   readonly routine: Record<RoutineKind, number> = { leases: 0, events: 0, status: 0, bookkeeping: 0, unread: 0 };
   readonly subjects = createCache<Subject>(32 * mebibyte);
-  /** `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by {@link idOf}. */
+  /**
+   * `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by
+   * {@link idOf}.
+   */
   readonly marks = createCache<Mark>(8 * mebibyte);
   readonly touched = createCache<Change>(8 * mebibyte);
-  /** The last writes of each object that follow from a change of its owner, its autoscaler or its namespace. See `Change.origin`. */
+  /**
+   * The last writes of each object that follow from a change of its owner, its autoscaler or its namespace. See
+   * `Change.origin`.
+   */
   readonly reached = new LRUCache<string, readonly Change[]>({ max: maxReached });
   /** The last change of a different object that has deleted a Pod of each workload, such as the drain of its node. */
   readonly displaced = createCache<Change>(2 * mebibyte);
@@ -178,7 +194,10 @@ export class TimelineFacts {
   readonly starts = createCache<readonly { readonly created: Moment; readonly ready: Moment }[]>(4 * mebibyte);
   /** The objects whose last state shows whether they are unhealthy, by the id of their keys. */
   readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
-  /** The workloads that wait for Pods at the end of the span, too briefly to call it a problem: for how many milliseconds. */
+  /**
+   * The workloads that wait for Pods at the end of the span, too briefly to call it a problem: for how many
+   * milliseconds.
+   */
   readonly pending = createCache<number>(2 * mebibyte);
   /** When a ReplicaSet or a StatefulSet has last lost a Pod. */
   readonly podRemovals = createCache<Moment>(2 * mebibyte);
@@ -188,7 +207,9 @@ export class TimelineFacts {
   readonly warnings = new Map<string, Warning>();
   /** The Leases of Kubernetes itself that exist, by the id of their keys. */
   readonly leases = new Map<string, Subject>();
-  /** Of each etcd lease: the revision of its last put, and the number of keys that were created with it and still exist. */
+  /**
+   * Of each etcd lease: the revision of its last put, and the number of keys that were created with it and still exist.
+   */
   readonly etcdLeases = createCache<{ revision: bigint; keys: number }>(2 * mebibyte);
   readonly events: Subject = { place: undefined, take: () => undefined, burst: 0, burstStart: undefined };
   changes: Change[] = [];
@@ -198,7 +219,9 @@ export class TimelineFacts {
   since = 0n;
   /** The last renewal by a part of the control plane. The clock of any worker can be ahead of it. */
   controlPlaneTime = 0;
-  /** The number of changes that match the filters, but were dropped for more important ones; and that of such problems. */
+  /**
+   * The number of changes that match the filters, but were dropped for more important ones; and that of such problems.
+   */
   pruned = 0;
   prunedProblems = 0;
   private readonly groups = createCache<{ readonly change: Change; readonly count: number }>(2 * mebibyte);
@@ -218,7 +241,10 @@ export class TimelineFacts {
     return this.source.isDifference === true;
   }
 
-  /** True if the span begins at a revision that the history has. Then a change that only objects or an audit log record is older. */
+  /**
+   * True if the span begins at a revision that the history has. Then a change that only objects or an audit log record
+   * is older.
+   */
   get hasAllWrites(): boolean {
     return this.options.sinceTime === undefined && this.since <= (this.options.since ?? -1n);
   }
@@ -427,8 +453,9 @@ export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
 }
 
 /**
- * Returns the workload that people know a Pod, a ReplicaSet or a Job by, the Service of an EndpointSlice, and any other object itself.
- * Controllers name a ReplicaSet after its Deployment and its template hash, and a Job after its CronJob and the minutes since 1970.
+ * Returns the workload that people know a Pod, a ReplicaSet or a Job by, the Service of an EndpointSlice, and any other
+ * object itself. Controllers name a ReplicaSet after its Deployment and its template hash, and a Job after its CronJob
+ * and the minutes since 1970.
  */
 export function findRoot({ namespace, name }: Place, kind: string, object: JsonObject | undefined): TimelineObject {
   const ownerKind = kindOfReference(ownerOf(object));

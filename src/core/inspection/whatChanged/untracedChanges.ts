@@ -9,7 +9,10 @@ import { canPrecede } from './moment';
 import type { ObjectReader } from './objectReader';
 import { type ObjectProblem, placeOf, type Sample, type TimelineFacts } from './timelineFacts';
 
-/** An API server gives the role of each controller a binding of the same name (rbac/bootstrappolicy/controller_policy.go). */
+/**
+ * An API server gives the role of each controller a binding of the same name
+ * (rbac/bootstrappolicy/controller_policy.go).
+ */
 export async function addMissingBindings(facts: TimelineFacts, objects: ObjectReader, registry: string): Promise<void> {
   const list = (resource: string) => objects.list(`${registry}/${resource}/system:controller:`, facts.until);
   const bound = new Set((await list('clusterrolebindings')).map(each => textAt(each, 'roleRef', 'name')));
@@ -23,7 +26,10 @@ export async function addMissingBindings(facts: TimelineFacts, objects: ObjectRe
   }
 }
 
-/** Adds the last write of a ConfigMap or a Secret if it came after the creation of a Pod. Revisions keep that order after a compaction. */
+/**
+ * Adds the last write of a ConfigMap or a Secret if it came after the creation of a Pod. Revisions keep that order
+ * after a compaction.
+ */
 export async function addRewritten(
   facts: TimelineFacts,
   objects: ObjectReader,

@@ -35,8 +35,12 @@ const podSymptoms: ReadonlySet<Symptom> = new Set(['image', 'configuration', 'cr
 const selfRepairing = /^(FailedToUpdateEndpoint|(ClusterIP|Port)NotAllocated$)/;
 /** The number of warnings whose objects are read. */
 const maxResolved = 300;
-/** A warning that is repeated for less than this is a hiccup, and one that is older than that has ended. In milliseconds. */
-const [minWarning, maxWarningAge] = [5000, 120_000];
+/**
+ * A warning that is repeated for less than this is a hiccup, and one that is older than that has ended. In
+ * milliseconds.
+ */
+const minWarning = 5000;
+const maxWarningAge = 120_000;
 
 interface ResolvedWarning {
   readonly warning: Warning;
@@ -68,7 +72,8 @@ export async function addWarnings(facts: TimelineFacts, objects: ObjectReader): 
       reported.add(problem);
       byRoot.set(root, [...known, problem]);
     }
-    // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an earlier one.
+    // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an
+    // earlier one.
     if (problem?.reason === 'FailedCreate' && warning.about.kind === 'ReplicaSet' && !reported.has(problem)) {
       continue;
     }
@@ -171,7 +176,10 @@ function addToProblem({ warning, key, symptom }: ResolvedWarning, problem: Objec
   addMessage(problem, message);
 }
 
-/** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the problem began. Events stay for an hour. */
+/**
+ * Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the problem began. Events stay
+ * for an hour.
+ */
 function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start }: ObjectProblem): boolean {
   return !equalBytes(key, sample.key) && isLongBefore(last, start, minWarning);
 }

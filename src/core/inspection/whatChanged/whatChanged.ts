@@ -1,6 +1,7 @@
 /**
- * Explains a span of time in three steps. One pass over the writes collects the changes and the problems (`timelineFacts.ts`). Then the objects
- * around each problem are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
+ * Explains a span of time in three steps. One pass over the writes collects the changes and the problems
+ * (`timelineFacts.ts`). Then the objects around each problem are read (`dependencies.ts`), and a table of rules finds
+ * the changes among them that can explain it (`ranking.ts`).
  */
 
 import { equalBytes } from '../../base/bytes';
@@ -36,12 +37,13 @@ import { addWarnings } from './warningEvents';
 import { fieldsFor } from './writtenObject';
 
 /** The number of problems that are explained, the worst first; and of problems and folded changes that are listed. */
-const [maxExplained, maxListed] = [100, 20];
+const maxExplained = 100;
+const maxListed = 20;
 const maxLines = 10;
 
 /**
- * Returns what is or was unhealthy, and a few lines: each a change with its problems and what followed from it. The memory does not depend on the
- * number of writes.
+ * Returns what is or was unhealthy, and a few lines: each a change with its problems and what followed from it. The
+ * memory does not depend on the number of writes.
  * @throws EtcdscopeError whatever the source and the audit log throw; `cancelled`.
  */
 export async function whatChanged(source: WriteHistory, options: TimelineOptions = {}): Promise<ChangeTimeline> {
@@ -59,7 +61,10 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
 const maxWidenings = 2;
 const maxNamespaces = 50;
 
-/** Reads one namespace and `kube-system`. If an edge leads out of them, it reads again with more: all rules see one span, in one order. */
+/**
+ * Reads one namespace and `kube-system`. If an edge leads out of them, it reads again with more: all rules see one
+ * span, in one order.
+ */
 async function explainFromNamespace(
   source: WriteHistory,
   given: TimelineOptions,
@@ -92,7 +97,10 @@ interface Explained {
   readonly facts: TimelineFacts;
   /** The problems that were asked about, and those from which they can follow. */
   readonly followed: readonly FollowedProblem[];
-  /** True if the object is healthy, so that the question is what its changes have done, and these can reach other namespaces. */
+  /**
+   * True if the object is healthy, so that the question is what its changes have done, and these can reach other
+   * namespaces.
+   */
   readonly mayHaveAffectedOthers: boolean;
 }
 
@@ -111,7 +119,8 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
       subject.take(facts, subject, write);
     }
   });
-  [facts.since, facts.until] = [read.since, read.until];
+  facts.since = read.since;
+  facts.until = read.until;
   findSilentLeases(facts);
   checkEndedLeases(facts);
   const objects = new ObjectReader(source, options.signal);
@@ -168,7 +177,8 @@ async function explain(source: WriteHistory, options: TimelineOptions): Promise<
     (governing ? governing.has(change) || services.has(change.id) : change.isWanted);
   await markTrafficRisks(facts, objects, facts.changes.filter(isAskedFor));
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
-  // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
+  // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different
+  // one.
   const canShareLine = (first: Change, change: Change) =>
     isAskedFor(first) === isAskedFor(change) && new Set([first, change].flatMap(each => usersOf(each) ?? [])).size < 2;
   const hasProblem = problems.some(isWanted);
@@ -243,7 +253,8 @@ function linesOf(
   // A filter by writer or resource asks for the changes themselves.
   const isComplete = isUnfolded || (writer ?? resource) !== undefined;
   const isBySystem = ({ cause }: Change) => systemWriter.test(cause.writer ?? '');
-  // Without a problem, the question is what people have done: that comes before new objects and the work of Kubernetes itself.
+  // Without a problem, the question is what people have done: that comes before new objects and the work of Kubernetes
+  // itself.
   const isMinor = ({ change }: RankedChange) =>
     !hasProblem && !isAlarming(change) && (rateRisk(change) <= 0.1 || isBySystem(change));
   const linesWith = (test: (each: RankedChange) => boolean) =>
@@ -286,7 +297,10 @@ function linesOf(
   };
 }
 
-/** Returns true if a line has a later value for a field of an object that a different line shows. In other keys, that is often a counter. */
+/**
+ * Returns true if a line has a later value for a field of an object that a different line shows. In other keys, that is
+ * often a counter.
+ */
 function replaces(line: TimelineLine, earlier: TimelineLine): boolean {
   const isRecorded = line.cause.isRecorded || earlier.cause.isRecorded;
   return (

@@ -1,4 +1,6 @@
-/** Reads what the rules need from a value. Most writes only change a status, and are classified without decoding them. */
+/**
+ * Reads what the rules need from a value. Most writes only change a status, and are classified without decoding them.
+ */
 
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodePartly } from '../../kubernetes/decodeValue';
@@ -42,7 +44,10 @@ export function objectIn(value: Uint8Array | undefined, fields = fieldsFor.objec
   return wholeObject(decodedIn(value, fields));
 }
 
-/** Returns a reason if it is a single word, as the reasons of Kubernetes are. Free text is dropped, because it can quote secrets. */
+/**
+ * Returns a reason if it is a single word, as the reasons of Kubernetes are. Free text is dropped, because it can quote
+ * secrets.
+ */
 export function reasonIn(text: string | undefined): string | undefined {
   return text !== undefined && /^[A-Za-z]{1,60}$/.test(text) ? text : undefined;
 }
@@ -87,7 +92,9 @@ function readSections(value: Uint8Array): Sections | undefined {
   const start = reader.position;
   const managed = managedFieldsBytes(reader);
   reader.position = start;
-  const [metadata, spec, status] = [section(reader, 1), section(reader, 2), section(reader, 3)];
+  const metadata = section(reader, 1);
+  const spec = section(reader, 2);
+  const status = section(reader, 3);
   const bytes = Buffer.isBuffer(value) ? value : Buffer.from(value.buffer, value.byteOffset, value.byteLength);
   return metadata && spec && status && !reader.hasMore
     ? { bytes, metadata: [metadata[0], metadata[1] - managed], spec, status }
@@ -95,11 +102,12 @@ function readSections(value: Uint8Array): Sections | undefined {
 }
 
 /**
- * Returns true if only the third field differs, which is the status of Pods, nodes and workloads. Also returns false if the values would
- * have to be decoded.
+ * Returns true if only the third field differs, which is the status of Pods, nodes and workloads. Also returns false if
+ * the values would have to be decoded.
  */
 export function differsOnlyInStatus(before: Uint8Array, after: Uint8Array): boolean {
-  const [a, b] = [sectionsOf(before), sectionsOf(after)];
+  const a = sectionsOf(before);
+  const b = sectionsOf(after);
   return (
     a !== undefined &&
     b !== undefined &&
@@ -118,7 +126,9 @@ export interface Readiness {
 
 const podProblem = /BackOff|ErrImage|InvalidImageName|Error|OOMKilled|Evicted|Unschedulable|SchedulingGated|CannotRun/;
 /** In protobuf: a condition begins with its type and its status, and the status of a Pod with its phase. */
-const [ready, succeeded, complete] = ['\n\x05Ready\x12\x04True', '\n\x09Succeeded', '\n\x08Complete\x12\x04True'];
+const ready = '\n\x05Ready\x12\x04True';
+const succeeded = '\n\x09Succeeded';
+const complete = '\n\x08Complete\x12\x04True';
 
 export function readinessOf(value: Uint8Array): Readiness {
   const sections = sectionsOf(value);

@@ -1,4 +1,6 @@
-/** Says what each suspect is to a problem. A likely cause is alone in the best class, and that is one of the first two. */
+/**
+ * Says what each suspect is to a problem. A likely cause is alone in the best class, and that is one of the first two.
+ */
 
 import { type Change, inOrder, undoes } from '../change';
 import type { Role } from '../changeTimeline';
@@ -25,9 +27,11 @@ export function isCauseRole(role: Role | undefined): boolean {
 
 const maxPossible = 3;
 /** Milliseconds from a request to its Pods. A rollout that is stuck creates them later. */
-const [maxPodDelay, maxStuckDelay] = [15_000, 60_000];
+const maxPodDelay = 15_000;
+const maxStuckDelay = 60_000;
 /** See `rateRisk`: that of an annotation, and of a restart. */
-const [noRisk, lowRisk] = [0.05, 0.1];
+const noRisk = 0.05;
+const lowRisk = 0.1;
 
 /** @param triggers The changes of the workload and those that have displaced its Pods, in their order. */
 export function assignRoles(
@@ -75,7 +79,9 @@ function areTwins(a: Suspect, b: Suspect): boolean {
   return a === b || (isOfGroup && a.evidence === b.evidence);
 }
 
-/** A program can fail some time after a healthy start. Unless a message decides, such a change is still worth a look. */
+/**
+ * A program can fail some time after a healthy start. Unless a message decides, such a change is still worth a look.
+ */
 function isRunnerUp(first: Suspect, { doubts }: Suspect): boolean {
   return first.evidence === 'fitting' && !first.through && doubts.join() === 'worked';
 }

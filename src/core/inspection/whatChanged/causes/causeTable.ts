@@ -1,6 +1,7 @@
 /**
- * Stage 3: for each symptom and each reason that Kubernetes gives for it, the edges and the fields that can cause it. A new kind of cause
- * is a row here, or an edge in `edgeTypes.ts`. The reasons are those of Kubernetes 1.34.3, and the paths are in its repository.
+ * Stage 3: for each symptom and each reason that Kubernetes gives for it, the edges and the fields that can cause it. A
+ * new kind of cause is a row here, or an edge in `edgeTypes.ts`. The reasons are those of Kubernetes 1.34.3, and the
+ * paths are in its repository.
  */
 
 import { textAt } from '../../../kubernetes/json';
@@ -77,7 +78,10 @@ interface Section {
 const rowOf =
   (evidence: EvidenceClass) =>
   (route: Route, ...conditions: readonly Condition[]): CauseRow => ({ evidence, route, fits: both(...conditions) });
-const [named, fitting, related, nearby] = [rowOf('named'), rowOf('fitting'), rowOf('related'), rowOf('nearby')];
+const named = rowOf('named');
+const fitting = rowOf('fitting');
+const related = rowOf('related');
+const nearby = rowOf('nearby');
 const follows = (evidence: EvidenceClass, route: Route, symptoms: readonly Symptom[]): CauseRow => ({
   evidence,
   route,
@@ -207,7 +211,8 @@ const sections: readonly Section[] = [
     fitting(own, rollsOut(/\.(nodeSelector|nodeName|affinity|tolerations|topologySpread|schedul|runtimeClass)/)),
     fitting(['refersTo'], isAltered),
     related(['inNamespace'], canHave(/scheduler\.alpha|^metadata\.annotations$/))),
-  // nodeunschedulable, tainttoleration. A drain is routine: if other nodes refuse the Pod for a further reason, that says more.
+  // nodeunschedulable, tainttoleration. A drain is routine: if other nodes refuse the Pod for a further reason, that
+  // says more.
   when(['unschedulable'], /nodes are available: \d|no nodes available/, related(['needsNode'], suitsPod, either(isLost, closesNode))),
   when(['unschedulable'], /were unschedulable/, fitting(['needsNode'], suitsPod, either(cordons, hasUnknownFields))),
   when(['unschedulable'], /untolerated taint|had taints/,

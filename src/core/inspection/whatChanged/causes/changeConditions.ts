@@ -88,7 +88,8 @@ export const rollsOut = (field: RegExp) => both(isRollout, has(field), not(isVag
 export const hasPodLabels = either(has(/template\.metadata\.labels/), both(isKind('Pod'), has(/^metadata\.labels/)));
 
 /** Milliseconds from the creation of a workload to its first Pods, and from new load to its effect. */
-const [maxFirstStart, maxLoadDelay] = [30_000, 120_000];
+const maxFirstStart = 30_000;
+const maxLoadDelay = 120_000;
 const minLoadPods = 5;
 
 /** Its first Pods are those that fail, and its controller has not missed a later edit. */
@@ -123,7 +124,9 @@ export const isQuoted: Condition = ({ cause }, { text, words }) =>
 export const setsQuotedAddress: Condition = ({ cause: { fields }, traits: { values = [] } }, { text }) =>
   [...fields.map(({ after = '' }) => after), ...values].some(value => isAddress(value) && text.includes(value));
 
-/** False for a policy that allows everything, and for a quota that was only raised, or changed for a different resource. */
+/**
+ * False for a policy that allows everything, and for a quota that was only raised, or changed for a different resource.
+ */
 export const isRestricting: Condition = ({ traits, cause: { object, fields } }, { text }) => {
   if (object?.kind !== 'ResourceQuota' || fields.length === 0) {
     return !traits.isPermissive;
@@ -152,7 +155,9 @@ export const setsDefaults = both(
   (_, { state }) => fieldAt(state, ['metadata', 'annotations', 'kubernetes.io/limit-ranger']) !== undefined,
 );
 
-/** A controller that has reported a different reason, or has emptied a Service at an unknown time, still worked then. */
+/**
+ * A controller that has reported a different reason, or has emptied a Service at an unknown time, still worked then.
+ */
 export const hasOtherReason: Condition = ({ moment }, { messages, text, symptom, start }) =>
   (messages.length > 0 && symptom !== 'terminating' && !/cannot \w+ resource|Unauthorized/.test(text)) ||
   (symptom === 'noEndpoints' && measureDelay(moment, start) === undefined);
@@ -203,7 +208,10 @@ export const hasSelectedLabel = both(
   },
 );
 
-/** Its Pods have asked for more of a scarce resource than the waiting Pod needs. Without it, that Pod might have found room. */
+/**
+ * Its Pods have asked for more of a scarce resource than the waiting Pod needs. Without it, that Pod might have found
+ * room.
+ */
 export const takesMuchRoom: Condition = ({ traits: { addedRequests = {} } }, { text, state }) =>
   Object.entries(sumRequests(state)).some(
     ([name, needed]) => text.includes(`Insufficient ${name}`) && (addedRequests[name] ?? 0) > needed,

@@ -1,5 +1,6 @@
 /** The types of edges: in which ways one object depends on another. */
 
+import { presentItems } from '../../../base/collections';
 import { textAt } from '../../../kubernetes/json';
 import { isKnownKind } from '../../../kubernetes/references/objectKinds';
 import { matchesSelector } from '../../../kubernetes/references/selectors';
@@ -69,7 +70,10 @@ const isCalled: Connects = ({ object: own }, { object: { name, namespace } }, { 
 
 export const networkError = /time(d )?out|connect|unreachable|dial |lookup/i;
 
-/** A policy of other Pods matters only if these can be called: a message is about the network, or a label is also a host name. */
+/**
+ * A policy of other Pods matters only if these can be called: a message is about the network, or a label is also a host
+ * name.
+ */
 const guardsPeer: Connects = (from, policy, problem) => {
   const hosts = [...problem.hosts];
   const labels = jsonOf(collect(policy, each => each.selectors));
@@ -105,11 +109,11 @@ const isOfController: Connects = (_, { object: { namespace, name } }, { symptom,
     return false;
   }
   const kind = textAt(state, 'kind');
-  const controllers = [
+  const controllers = presentItems([
     controllersBySymptom[symptom] ?? (kind === 'HorizontalPodAutoscaler' ? kind : `${kind}controller`),
-    ...(symptom === 'unschedulable' ? [] : ['kubecontrollermanager']),
-    ...(text.includes('pvc-protection') ? ['pvcprotection'] : []),
-  ];
+    symptom !== 'unschedulable' && 'kubecontrollermanager',
+    text.includes('pvc-protection') && 'pvcprotection',
+  ]);
   return controllers.some(each => name.replaceAll('-', '').includes(each.toLowerCase()));
 };
 
@@ -124,7 +128,10 @@ const listWords = (text: string) =>
     .split(/[^a-z\d]+/)
     .filter(word => word.length > 2 && !commonWords.has(word));
 
-/** Returns true if the name of an object has a distinctive word of a program's name. Nothing records which workload runs a controller. */
+/**
+ * Returns true if the name of an object has a distinctive word of a program's name. Nothing records which workload runs
+ * a controller.
+ */
 export function resemblesProgram({ name }: TimelineObject, program: string): boolean {
   const own = listWords(name);
   return name === program || listWords(program).some(word => own.includes(word));

@@ -1,8 +1,9 @@
 /**
- * Stage 4: gives each change that a row reaches a class of evidence. Each doubt lowers that by one class, and nothing is added up.
+ * Stage 4: gives each change that a row reaches a class of evidence. Each doubt lowers that by one class, and nothing
+ * is added up.
  *
- * For example, somebody edits a ConfigMap, a pipeline restarts a Deployment, and its new Pods crash. The edit fits, and the restart is only
- * nearby. Had a Pod started and become ready in between, the edit would only be related.
+ * For example, somebody edits a ConfigMap, a pipeline restarts a Deployment, and its new Pods crash. The edit fits, and
+ * the restart is only nearby. Had a Pod started and become ready in between, the edit would only be related.
  */
 
 import { groupBy } from '../../../base/collections';
@@ -51,7 +52,8 @@ export interface Findings extends Pick<TimelineFacts, 'starts'> {
 const minute = 60_000;
 const maxSuspects = 12;
 /** Through how many other problems a path leads, and how many of them one problem can follow from. */
-const [maxDepth, maxSources] = [3, 5];
+const maxDepth = 3;
+const maxSources = 5;
 /** How long before a problem a change is still nearby. */
 const maxNearby = 15 * minute;
 /** Without a probe, a Pod is ready until it crashes. */
@@ -95,7 +97,10 @@ export function findLeads(findings: Findings, problem: Dependent): Leads {
   };
 }
 
-/** Returns the suspects of a problem and of those that it follows from, the best first. A path is as weak as its weakest part. */
+/**
+ * Returns the suspects of a problem and of those that it follows from, the best first. A path is as weak as its weakest
+ * part.
+ */
 export function findSuspects(
   leads: ReadonlyMap<Dependent, Leads>,
   problem: Dependent,
@@ -144,8 +149,8 @@ export function isRoutine({ change }: Suspect): boolean {
 }
 
 /**
- * Returns each change with its best evidence. Within a class, a later one comes first, because only a message can have made it a suspect. Then
- * come fewer doubts, what is no routine, the riskier, and the closer.
+ * Returns each change with its best evidence. Within a class, a later one comes first, because only a message can have
+ * made it a suspect. Then come fewer doubts, what is no routine, the riskier, and the closer.
  */
 function keepBest(suspects: readonly Suspect[]): readonly Suspect[] {
   const risks = new Map(suspects.map(({ change }) => [change, rateRisk(change)]));

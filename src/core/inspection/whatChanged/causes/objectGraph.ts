@@ -1,4 +1,7 @@
-/** Stage 2: one graph of the objects that have changed, are unhealthy, or were read. Its edges are computed when they are followed. */
+/**
+ * Stage 2: one graph of the objects that have changed, are unhealthy, or were read. Its edges are computed when they
+ * are followed.
+ */
 
 import { textAt } from '../../../kubernetes/json';
 import { type Change, inOrder } from '../change';

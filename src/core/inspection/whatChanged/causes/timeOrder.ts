@@ -11,7 +11,10 @@ export interface Interval {
 
 /** Milliseconds. Kubernetes renews a Lease at least every ten seconds. */
 const maxRenewalPause = 15_000;
-/** Milliseconds. Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it until then. */
+/**
+ * Milliseconds. Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it
+ * until then.
+ */
 const maxNodeSilence = 90_000;
 
 /** @param firstRenewal The first time in the history. A write before it has no time, but is not much older. */

@@ -29,7 +29,8 @@ const minValueLength = 5;
 export function traceOrigin<T extends Traced>(known: Known, suspect: T, hops = 0): T {
   const { change, path } = suspect;
   const origin = change.origin ?? (hops < maxHops && path[0]?.edge !== 'near' ? inferOrigin(known, change) : undefined);
-  const [from, to] = [change.cause.object, origin?.cause.object];
+  const from = change.cause.object;
+  const to = origin?.cause.object;
   if (!origin || !from || !to) {
     return suspect;
   }
@@ -41,7 +42,10 @@ export function traceOrigin<T extends Traced>(known: Known, suspect: T, hops = 0
   );
 }
 
-/** Without an owner reference, an operator shows its source by its timing, together with a name or a value that both objects have. */
+/**
+ * Without an owner reference, an operator shows its source by its timing, together with a name or a value that both
+ * objects have.
+ */
 function inferOrigin({ graph, changes }: Known, effect: Change): Change | undefined {
   const { object } = effect.cause;
   const writer = effect.cause.writer ?? effect.traits.manager;
