@@ -3,8 +3,8 @@ import type { CallOptions, KeyValue } from '../base/keyValue';
 import { type KeyspaceReader, keysTogether } from './keyspaceReader';
 
 /**
- * Returns keys that were read with `keysOnly` from a range, with their leases: since 3.7, etcd omits these (see `RangeRequest`). A key
- * that no longer exists is returned as it is.
+ * Returns keys that were read with `keysOnly` from a range, with their leases: since 3.7, etcd omits these (see
+ * `RangeRequest`). A key that no longer exists is returned as it is.
  * @param keyValues At most a few thousand: their requests are sent at the same time.
  * @throws whatever the reader throws.
  */

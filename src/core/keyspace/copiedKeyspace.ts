@@ -19,13 +19,17 @@ const maxBytes = 32 * 1024 * 1024;
 const maxKeys = 12_000;
 const everything = prefixRange(emptyBytes);
 
-/** No copy reaches it. It marks the request in the log of a slow member, so that a diagnosis does not blame a client for it. */
+/**
+ * No copy reaches it. It marks the request in the log of a slow member, so that a diagnosis does not blame a client for
+ * it.
+ */
 export const limitOfCopy = 1_000_000_007;
 
 type Copy = Pick<RangeResult, 'keyValues' | 'revision'>;
 
 /**
- * Reads all keys, and returns a reader that answers from that copy. Only requests for other revisions still reach the source.
+ * Reads all keys, and returns a reader that answers from that copy. Only requests for other revisions still reach the
+ * source.
  * @param bytesInUse Of the database, including its history.
  * @returns undefined for a keyspace of more than about 32 MiB.
  * @throws EtcdscopeError `call.failed` for a response that no store gives, and whatever the source throws.

@@ -40,8 +40,8 @@ export interface KeySample {
 }
 
 /**
- * Returns the first `max` keys that begin with `prefix`, and the number of all such keys. Both come from one response at
- * one revision, so that they are consistent in a confirmation.
+ * Returns the first `max` keys that begin with `prefix`, and the number of all such keys. Both come from one response
+ * at one revision, so that they are consistent in a confirmation.
  * @throws EtcdscopeError whatever the reader throws, including `revision.compacted`.
  */
 export async function sampleKeys(
@@ -66,9 +66,9 @@ export async function sampleKeys(
  * Deletes all keys below a prefix, unless a key was created or changed since the sample that the user confirmed.
  *
  * The revision of the sample detects such changes, except after a restore from a backup, when revisions repeat. A
- * connection recognizes most restores (`cluster.replaced`), but not if the same backup is restored again and its history
- * is as long as before, or if the same script has set up the cluster again. Therefore the keys, and the values if it has them, are compared
- * with the sample as well.
+ * connection recognizes most restores (`cluster.replaced`), but not if the same backup is restored again and its
+ * history is as long as before, or if the same script has set up the cluster again. Therefore the keys, and the values
+ * if it has them, are compared with the sample as well.
  *
  * @throws {EtcdscopeError} `key.conflict` if there was such a change: nothing was deleted. Also whatever the reader and
  * the writer throw.
@@ -99,8 +99,8 @@ export async function checkSample(
 }
 
 /**
- * Returns true if the later sample of a prefix has keys or values that the earlier one did not have, as far as the samples cover
- * them. Keys that were deleted in between do not count.
+ * Returns true if the later sample of a prefix has keys or values that the earlier one did not have, as far as the
+ * samples cover them. Keys that were deleted in between do not count.
  */
 export function hasNewKeys(earlier: KeySample, later: KeySample): boolean {
   if (later.count > earlier.count) {
@@ -111,7 +111,8 @@ export function hasNewKeys(earlier: KeySample, later: KeySample): boolean {
   return later.keys.some((key, index) => {
     const isCovered = isComplete || (last !== undefined && compareBytes(key, last) <= 0);
     const before = earlier.keys.findIndex(known => equalBytes(known, key));
-    const [value, former] = [later.values?.[index], earlier.values?.[before]];
+    const value = later.values?.[index];
+    const former = earlier.values?.[before];
     const isOther = value !== undefined && former !== undefined && !equalBytes(value, former);
     return isCovered && (before < 0 || earlier.modRevisions[before] !== later.modRevisions[index] || isOther);
   });

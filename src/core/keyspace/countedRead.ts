@@ -19,9 +19,10 @@ export interface CountedRead extends Span {
 
 /**
  * Reads keys and counts of several ranges in one call, without values.
- * Checks that each response is one that a store can give, so that a wrong response never keeps a caller in an endless loop.
- * @throws EtcdscopeError `call.failed` for keys that are out of order or out of range, or if there are more keys than the
- * count says; and whatever the reader throws.
+ * Checks that each response is one that a store can give, so that a wrong response never keeps a caller in an endless
+ * loop.
+ * @throws EtcdscopeError `call.failed` for keys that are out of order or out of range, or if there are more keys than
+ * the count says; and whatever the reader throws.
  */
 export async function readCounted(
   context: ReadContext,
@@ -57,8 +58,8 @@ export async function countSpans(
 }
 
 /**
- * Checks that keys and count of a response to a request with a limit agree. A walk ends when it has as many keys as were counted, so it
- * would miss the others if a count were too low.
+ * Checks that keys and count of a response to a request with a limit agree. A walk ends when it has as many keys as
+ * were counted, so it would miss the others if a count were too low.
  * @throws EtcdscopeError `call.failed` for a response that no store gives.
  */
 export function checkCount({ keyValues, count, more }: RangeResult, span: Span): void {

@@ -4,7 +4,10 @@ import { bytesFromKeyText } from './keyText';
 /** The strings that separate the segments of keys. Empty for a flat list, in which every key is one segment. */
 export type Delimiters = readonly Uint8Array[];
 
-/** Returns the delimiters in a text, which are separated by spaces: `/`, or `/ :` for keys such as `/app:web`. `\x00` is a byte. */
+/**
+ * Returns the delimiters in a text, which are separated by spaces: `/`, or `/ :` for keys such as `/app:web`. `\x00` is
+ * a byte.
+ */
 export function delimitersFrom(text: string): Delimiters {
   const several = text.split(' ').filter(part => part !== '');
   return (several.length > 0 || text === '' ? several : [text]).map(
@@ -45,15 +48,18 @@ export function delimiterAtEnd(prefix: Uint8Array, delimiters: Delimiters): Uint
 }
 
 /**
- * Returns a prefix with a delimiter at its end if the one that it replaces has one. Without it, `/qa` in place of `/staging/` would be joined to
- * the names of the keys.
+ * Returns a prefix with a delimiter at its end if the one that it replaces has one. Without it, `/qa` in place of
+ * `/staging/` would be joined to the names of the keys.
  */
 export function endingLike(prefix: Uint8Array, replaced: Uint8Array, delimiters: Delimiters): Uint8Array {
   const ending = delimiterAtEnd(replaced, delimiters);
   return ending && !delimiterAtEnd(prefix, delimiters) ? concatBytes(prefix, ending) : prefix;
 }
 
-/** Returns the prefix that a key is under: up to and including the last delimiter that is not at its end. Empty if there is none. */
+/**
+ * Returns the prefix that a key is under: up to and including the last delimiter that is not at its end. Empty if there
+ * is none.
+ */
 export function parentOf(key: Uint8Array, delimiters: Delimiters): Uint8Array {
   let end = 0;
   for (let next = nextDelimiter(key, delimiters, 0); next; next = nextDelimiter(key, delimiters, next.start + 1)) {

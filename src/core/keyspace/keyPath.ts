@@ -1,8 +1,8 @@
 /**
  * Converts keys to URI paths and back. Each key has exactly one path, for any byte string.
  *
- * The path of a key that begins with `/` is the key itself. Any other key follows the marker segment `%relative`. Within
- * segments, `%XX` represents a byte that cannot be displayed or would be lost:
+ * The path of a key that begins with `/` is the key itself. Any other key follows the marker segment `%relative`.
+ * Within segments, `%XX` represents a byte that cannot be displayed or would be lost:
  *
  * | in the key                          | in the path                                                     |
  * |-------------------------------------|-----------------------------------------------------------------|
@@ -68,8 +68,8 @@ export function keyFromPath(path: string): Uint8Array {
 }
 
 /**
- * Returns the path of the folder that shows the keys with a prefix; undefined for a prefix that does not end with a slash. An empty prefix
- * has that of the keys that begin with a slash: those without are below {@link relativeFolder}.
+ * Returns the path of the folder that shows the keys with a prefix; undefined for a prefix that does not end with a
+ * slash. An empty prefix has that of the keys that begin with a slash: those without are below {@link relativeFolder}.
  */
 export function folderFromPrefix(prefix: Uint8Array): string | undefined {
   if (prefix.length < 2 && (prefix[0] ?? slash) === slash) {
@@ -116,8 +116,8 @@ function escapeSpecialSegment(segment: string): string {
 const percentEscapes = spellBytes(byte => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`);
 
 /**
- * Converts each `%XX` to its byte and everything else to UTF-8. The caller detects non-canonical paths by converting the
- * key back.
+ * Converts each `%XX` to its byte and everything else to UTF-8. The caller detects non-canonical paths by converting
+ * the key back.
  */
 function bytesOfEscapedText(text: string): Uint8Array {
   const escaped = bytesFromText(text);

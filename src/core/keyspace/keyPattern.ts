@@ -6,11 +6,12 @@ type Piece = number;
 const anyCharacter = -1;
 
 /**
- * Returns a function that tests whether a string contains all words of the query, in any order and ignoring case. `*` matches any number
- * of characters, including delimiters. `?` matches exactly one. `\*` and `\?` match the characters themselves.
+ * Returns a function that tests whether a string contains all words of the query, in any order and ignoring case. `*`
+ * matches any number of characters, including delimiters. `?` matches exactly one. `\*` and `\?` match the characters
+ * themselves.
  *
- * This does not use a regular expression: the time is at most proportional to the length of the string times that of the
- * query, for any query.
+ * This does not use a regular expression: the time is at most proportional to the length of the string times that of
+ * the query, for any query.
  */
 export function keyPattern(query: string): (text: string) => boolean {
   const words = query.toLowerCase().split(' ').map(parse);
@@ -20,13 +21,19 @@ export function keyPattern(query: string): (text: string) => boolean {
   };
 }
 
-/** Returns the texts under which a search finds a key. Some programs separate a directory from a name by a zero byte, where users type a slash. */
+/**
+ * Returns the texts under which a search finds a key. Some programs separate a directory from a name by a zero byte,
+ * where users type a slash.
+ */
 export function spellingsOf(key: Uint8Array): readonly string[] {
   const text = keyText(key);
   return key.includes(0) ? [text, text.replaceAll('\\x00', '/')] : [text];
 }
 
-/** Returns parts of a word that every text which matches it contains as they are, ignoring case. They have slashes only at their ends. */
+/**
+ * Returns parts of a word that every text which matches it contains as they are, ignoring case. They have slashes only
+ * at their ends.
+ */
 export function literalParts(word: string): readonly string[] {
   return word.toLowerCase().match(/\/?[^*?\\/]{1,64}\/?/g) ?? [];
 }

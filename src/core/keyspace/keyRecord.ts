@@ -7,8 +7,8 @@ import type { KeyValue } from '../base/keyValue';
 export type RecordedKey = Pick<KeyValue, 'key' | 'value' | 'lease'>;
 
 /**
- * Returns a key as one line of JSON: `{"key":"/app/port","value":"8080"}`. What is not UTF-8 is in `keyBase64` and `valueBase64`. `lease` is
- * a hexadecimal number, as etcdctl writes it.
+ * Returns a key as one line of JSON: `{"key":"/app/port","value":"8080"}`. What is not UTF-8 is in `keyBase64` and
+ * `valueBase64`. `lease` is a hexadecimal number, as etcdctl writes it.
  */
 export function keyRecord({ key, value, lease }: RecordedKey): string {
   return `{${fieldText('key', key)},${fieldText('value', value)}${lease === 0n ? '' : `,"lease":"${lease.toString(16)}"`}}`;
@@ -50,7 +50,8 @@ export function readKeyRecord(text: string, line: number): RecordedKey {
 
 /** Returns undefined unless exactly one of the two fields is there, and can be written without any loss. */
 function bytesOf(record: Readonly<Record<string, unknown>>, name: string): Uint8Array | undefined {
-  const [text, base64] = [record[name], record[`${name}Base64`]];
+  const text = record[name];
+  const base64 = record[`${name}Base64`];
   if (typeof text === 'string' && base64 === undefined) {
     const bytes = bytesFromText(text);
     // Half of a surrogate pair has no bytes.

@@ -1,4 +1,7 @@
-/** Displays keys as text: readable characters are unchanged, every other byte is escaped, and no two keys have the same text. */
+/**
+ * Displays keys as text: readable characters are unchanged, every other byte is escaped, and no two keys have the same
+ * text.
+ */
 
 import { byteFromHex, bytesFromText, latin1FromBytes } from '../base/bytes';
 
@@ -44,8 +47,8 @@ export function spellBytes(spell: (byte: number) => string): ByteSpellings {
 }
 
 /**
- * Returns `bytes` as text. Escapes each byte that is not part of a readable UTF-8 character, and the character `escaped`:
- * a single ASCII character, the one that the escape sequences begin with.
+ * Returns `bytes` as text. Escapes each byte that is not part of a readable UTF-8 character, and the character
+ * `escaped`: a single ASCII character, the one that the escape sequences begin with.
  */
 export function escapedText(bytes: Uint8Array, escaped: string, spellings: ByteSpellings): string {
   const simple = latin1FromBytes(bytes);
@@ -78,8 +81,8 @@ export function escapedText(bytes: Uint8Array, escaped: string, spellings: ByteS
 const spelledBytes = spellBytes(byte => (byte === 0x5c ? '\\\\' : `\\x${byte.toString(16).padStart(2, '0')}`));
 
 /**
- * Returns a key, or a part of one, for display: readable UTF-8 unchanged, other bytes and invisible characters as `\xff`,
- * and backslashes doubled. Different bytes always give different texts.
+ * Returns a key, or a part of one, for display: readable UTF-8 unchanged, other bytes and invisible characters as
+ * `\xff`, and backslashes doubled. Different bytes always give different texts.
  */
 export function keyText(key: Uint8Array): string {
   return escapedText(key, '\\', spelledBytes);

@@ -19,12 +19,15 @@ export interface KeyspaceReader {
   /** When revisions were written; only for a live cluster. */
   readonly clock?: RevisionClock | undefined;
 
-  /** Returns when a revision was written, in milliseconds since 1970, if the file records that. Only incremental backups do. */
+  /**
+   * Returns when a revision was written, in milliseconds since 1970, if the file records that. Only incremental backups
+   * do.
+   */
   recordedTimeOf?(revision: bigint): number | undefined;
 
   /**
-   * The prefixes of the API servers that are known to use this store, see `EtcdPrefixes`. All readers of a store share one set, which grows
-   * when a search finds more. A reader that wraps a different one must pass it on.
+   * The prefixes of the API servers that are known to use this store, see `EtcdPrefixes`. All readers of a store share
+   * one set, which grows when a search finds more. A reader that wraps a different one must pass it on.
    */
   readonly etcdPrefixes?: Set<string> | undefined;
 
@@ -32,19 +35,21 @@ export interface KeyspaceReader {
 
   /**
    * Reads several ranges at one revision. The results are in the order of the requests.
-   * Accepts at most {@link maxRangesTogether} ranges: the number of operations that etcd allows in a transaction by default.
+   * Accepts at most {@link maxRangesTogether} ranges: the number of operations that etcd allows in a transaction by
+   * default.
    */
   ranges(requests: readonly RangeRequest[], options?: CallOptions): Promise<readonly RangeResult[]>;
 
   /**
-   * Yields the keys of a range in key order, much faster than {@link range}. Never throws, but can end early, also before the first key:
-   * then read the rest with {@link range}, which reports what is wrong. Only for sources that have such a request.
+   * Yields the keys of a range in key order, much faster than {@link range}. Never throws, but can end early, also
+   * before the first key: then read the rest with {@link range}, which reports what is wrong. Only for sources that
+   * have such a request.
    */
   stream?(request: RangeRequest, options?: CallOptions): AsyncIterable<readonly KeyValue[]>;
 
   /**
-   * Yields all current keys with their values, each once, in any order. Only for sources in which that is much faster than reading
-   * ranges. The values of a page are valid until the next one is requested.
+   * Yields all current keys with their values, each once, in any order. Only for sources in which that is much faster
+   * than reading ranges. The values of a page are valid until the next one is requested.
    */
   scan?(options?: CallOptions): AsyncIterable<ScannedPage>;
 
@@ -72,8 +77,8 @@ export interface ScannedPage {
 }
 
 /**
- * Bytes of keys to request together. etcd permits requests of 1.5 MiB by default (--max-request-bytes), and a key can have almost as
- * much.
+ * Bytes of keys to request together. etcd permits requests of 1.5 MiB by default (--max-request-bytes), and a key can
+ * have almost as much.
  */
 export const maxKeyBytesTogether = 512 * 1024;
 

@@ -24,7 +24,10 @@ export interface Level {
 
 /** A range of keys that are not grouped into children yet. It begins with the first key of a child. */
 export interface Part extends CountedSpan {
-  /** `read`: read its keys page by page. `split`: find the end of its first child and what follows, without reading the child. */
+  /**
+   * `read`: read its keys page by page. `split`: find the end of its first child and what follows, without reading the
+   * child.
+   */
   readonly way: 'read' | 'split';
   /** The estimated number of its children, at least 1. */
   readonly expected: number;
@@ -34,12 +37,14 @@ export interface Part extends CountedSpan {
 export const alwaysRead = 64;
 
 /**
- * Parts with more keys than this are split even if all of them are leaves: for each page of such a part, the server would
- * count all remaining keys.
+ * Parts with more keys than this are split even if all of them are leaves: for each page of such a part, the server
+ * would count all remaining keys.
  */
 const alwaysSplit = 20_000;
 
-/** Keys are read in pages only if at least one in this many begins a new child. Otherwise the transfer is not worth it. */
+/**
+ * Keys are read in pages only if at least one in this many begins a new child. Otherwise the transfer is not worth it.
+ */
 const sparsestRead = 32;
 
 export function chooseLevel(prefix: Uint8Array, delimiter: Uint8Array | string): Level {
@@ -126,8 +131,8 @@ export function isPart(item: LevelChild | Part): item is Part {
 }
 
 /**
- * The position after a page, and what is already known about the following children, so that the next page does not read
- * it again. Opaque to callers: pass the `next` of a page to the next call.
+ * The position after a page, and what is already known about the following children, so that the next page does not
+ * read it again. Opaque to callers: pass the `next` of a page to the next call.
  */
 export interface LevelCursor {
   readonly level: Level;

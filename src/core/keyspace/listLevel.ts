@@ -14,7 +14,10 @@ import { findParts, type LevelHints, resolveParts } from './resolveParts';
 
 /** How {@link listLevel} splits keys, and which page it returns. */
 export interface ListLevelOptions extends CallOptions, LevelHints {
-  /** The delimiter of segments. Defaults to `/`. In a string, spaces separate several. If empty, all keys are listed flat. */
+  /**
+   * The delimiter of segments. Defaults to `/`. In a string, spaces separate several. If empty, all keys are listed
+   * flat.
+   */
   readonly delimiter?: Uint8Array | string;
   /** The maximum number of children of a page, from 1 to 10,000. Defaults to 500. */
   readonly limit?: number;
@@ -34,22 +37,28 @@ export interface LevelPage {
   readonly revision: bigint;
   /** The cursor of the next page; absent on the last page. */
   readonly next?: LevelCursor;
-  /** Set if the revision of the previous pages was compacted in the meantime. This page continues after them at a newer one. */
+  /**
+   * Set if the revision of the previous pages was compacted in the meantime. This page continues after them at a newer
+   * one.
+   */
   readonly hasMovedOn?: true;
 }
 
 const defaultLimit = 500;
 const maxChildren = 10_000;
 
-/** The maximum number of attempts to list a page if its revision is compacted during each. After that, something else is wrong. */
+/**
+ * The maximum number of attempts to list a page if its revision is compacted during each. After that, something else is
+ * wrong.
+ */
 const maxAttempts = 3;
 
 /**
  * Returns one page of the children of a prefix: the keys directly below it, and the directories, each with its exact
  * number of keys. This takes about as many range operations as there are children, no matter how many keys they have.
  *
- * All pages are read at the revision of the first. If it is compacted in the meantime and the caller did not request it,
- * the listing continues after the last child at the current revision, and the page reports this in `hasMovedOn`.
+ * All pages are read at the revision of the first. If it is compacted in the meantime and the caller did not request
+ * it, the listing continues after the last child at the current revision, and the page reports this in `hasMovedOn`.
  * @throws EtcdscopeError `revision.compacted` for a requested revision, `configuration.invalid` for a cursor of a
  * different level, and whatever the reader throws.
  */

@@ -6,8 +6,8 @@ import type { KeyspaceReader } from './keyspaceReader';
 import { walkValues } from './walkValues';
 
 /**
- * A lock or an election. The client libraries, etcdctl and Vitess make one key for each client, below its name. Others, such as Patroni and
- * python-etcd3, have a single key that whoever comes first creates with a lease.
+ * A lock or an election. The client libraries, etcdctl and Vitess make one key for each client, below its name. Others,
+ * such as Patroni and python-etcd3, have a single key that whoever comes first creates with a lease.
  */
 export interface Lock {
   /** The key itself if there is a single one. */
@@ -29,13 +29,17 @@ const maxBytes = 16 * 1024 * 1024;
 /** Bytes that a key takes in memory, in addition to its length. */
 const bytesOfObject = 300;
 
-/** The end of the key of a lock: a slash and the id of a lease, with at most 16 hexadecimal digits, or as {@link decimalEndingOf} writes it. */
+/**
+ * The end of the key of a lock: a slash and the id of a lease, with at most 16 hexadecimal digits, or as
+ * {@link decimalEndingOf} writes it.
+ */
 const leaseEnding = /\/(?:[1-9a-f][0-9a-f]{0,15}|[1-9][0-9]{0,18})$/;
 const maxEndingLength = 20;
 
 /**
- * Vitess writes the id as a decimal number, always in a directory `locks` (vitessio/vitess, go/vt/topo/etcd2topo/lock.go). Elsewhere, such a key is the
- * address of a service (zeromicro/go-zero, core/discov/publisher.go).
+ * Vitess writes the id as a decimal number, always in a directory `locks` (vitessio/vitess,
+ * go/vt/topo/etcd2topo/lock.go). Elsewhere, such a key is the address of a service (zeromicro/go-zero,
+ * core/discov/publisher.go).
  */
 function decimalEndingOf({ lease }: Pick<KeyValue, 'lease'>): string {
   return `/locks/${lease}`;
@@ -49,9 +53,9 @@ const singleLock = /(?:^|[/._:-])lock$|(?:^|\/)locks?\/[^/]+$/i;
 const maxNameLength = 512;
 
 /**
- * Returns the locks below a prefix, up to 16 MiB of keys. Each client that holds or waits for a lock has a key below its name, which ends with the id
- * of its lease; the oldest one holds it (etcd-io/etcd, client/v3/concurrency/mutex.go and election.go). A single key with a lease is one if
- * its name says so.
+ * Returns the locks below a prefix, up to 16 MiB of keys. Each client that holds or waits for a lock has a key below
+ * its name, which ends with the id of its lease; the oldest one holds it (etcd-io/etcd, client/v3/concurrency/mutex.go
+ * and election.go). A single key with a lease is one if its name says so.
  * @param prefix The whole keyspace if empty or absent.
  * @throws whatever the reader throws; `cancelled`.
  */
@@ -120,8 +124,8 @@ export async function locksHeldBy(reader: KeyspaceReader, deleted: readonly KeyV
 }
 
 /**
- * Returns true if a key belongs to a running process that has not written the value which is to replace it. etcd deletes a key with its
- * lease, so the lease of an existing key is live.
+ * Returns true if a key belongs to a running process that has not written the value which is to replace it. etcd
+ * deletes a key with its lease, so the lease of an existing key is live.
  * @param lease The lease that the key had with that value.
  */
 export function isHeldByOther(current: Pick<KeyValue, 'lease'> | undefined, lease: bigint | undefined): boolean {
@@ -133,8 +137,8 @@ function hasLockName({ key }: KeyValue): boolean {
 }
 
 /**
- * Returns the name of the lock of a key, in Latin-1; undefined if it is no key of a lock. That of a queue ends with its slash, so that it
- * differs from a single key of the same name.
+ * Returns the name of the lock of a key, in Latin-1; undefined if it is no key of a lock. That of a queue ends with its
+ * slash, so that it differs from a single key of the same name.
  */
 export function findLockName(keyValue: KeyValue): string | undefined {
   if (keyValue.lease === 0n) {
@@ -154,7 +158,8 @@ function isSingle(key: Uint8Array): boolean {
 }
 
 /**
- * Returns true if the holder of a lock is rather the leader in an election: then it writes its name into its key, which a lock leaves empty.
+ * Returns true if the holder of a lock is rather the leader in an election: then it writes its name into its key, which
+ * a lock leaves empty.
  * @param value The value of the holder's key.
  */
 export function isElection({ name, keys: [holder] }: Lock, value: Uint8Array): boolean {

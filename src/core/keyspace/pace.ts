@@ -1,12 +1,16 @@
 import { pageBytes } from './pageSize';
 
 /** Two keep a near server and this process busy at the same time. More only hide the time on a link. */
-const [nearRequests, maxRequests] = [2, 16];
+const nearRequests = 2;
+const maxRequests = 16;
 /** About the time that a server needs for a small page. Each such part of a round trip permits one more request. */
 const millisecondsOfRequest = 5;
 /** The bytes that have arrived count less and less, over about this time. */
 const memoryMilliseconds = 1000;
-/** What is requested takes this many seconds at the speed seen so far, so that a narrow link or a slow server causes no timeout. */
+/**
+ * What is requested takes this many seconds at the speed seen so far, so that a narrow link or a slow server causes no
+ * timeout.
+ */
 const secondsAhead = 2;
 
 /** Decides how much of a walk is under way at once: more for a distant source, and less for a slow one. */

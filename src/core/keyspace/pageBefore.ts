@@ -22,12 +22,14 @@ export interface PageBefore {
 }
 
 /**
- * The maximum number of prefixes of the page's end key to cut at. The cuts separate the counts of keys near the end from
- * the rest.
+ * The maximum number of prefixes of the page's end key to cut at. The cuts separate the counts of keys near the end
+ * from the rest.
  */
 const maxCuts = 100;
 
-/** The maximum number of calls to find the start of a page. If they are not enough, the page begins later than it could. */
+/**
+ * The maximum number of calls to find the start of a page. If they are not enough, the page begins later than it could.
+ */
 const maxCalls = 50;
 
 /**
@@ -54,7 +56,8 @@ export async function listPageBefore(
  * range for any other order. Therefore this counts ranges, beginning with those near `end`, and cuts a range that has
  * more keys than a page.
  * @param limit The maximum number of children of the page.
- * @returns The start of the page, which is `end` if nothing precedes it, and whether there are children before the page.
+ * @returns The start of the page, which is `end` if nothing precedes it, and whether there are children before the
+ * page.
  * @throws EtcdscopeError whatever the reader throws.
  */
 export async function startOfPageBefore(

@@ -1,7 +1,10 @@
 /** The target size of all values of a page, in bytes. A busy etcd server hardly notices a request of this size. */
 export const pageBytes = 2 * 1024 * 1024;
 const firstLimit = 64;
-/** The maximum number of keys of a page. etcd accepts values of up to 1.5 MiB, so no limit on keys can fully prevent huge pages. */
+/**
+ * The maximum number of keys of a page. etcd accepts values of up to 1.5 MiB, so no limit on keys can fully prevent
+ * huge pages.
+ */
 const maxKeys = 1000;
 /** The keys that show the size of the values in a further range. */
 export const keysOfProbe = 16;
@@ -38,7 +41,10 @@ export class PageSize {
     return this.isKnown ? this.average : Math.max(unknownValueBytes, this.neighbor.average);
   }
 
-  /** Returns the size for a range that is read at the same time. It begins with a few keys, because its values can be much larger. */
+  /**
+   * Returns the size for a range that is read at the same time. It begins with a few keys, because its values can be
+   * much larger.
+   */
   forOtherRange(): PageSize {
     return new PageSize(this.max, Math.min(keysOfProbe, this.current), { limit: this.current, average: this.average });
   }
@@ -52,7 +58,8 @@ export class PageSize {
   }
 
   /**
-   * Reduces the page size after a response that was too large to receive. Returns false if the page had only one key already.
+   * Reduces the page size after a response that was too large to receive. Returns false if the page had only one key
+   * already.
    * @param failed The limit of that request. Another one may have changed the size since.
    */
   shrink(failed = this.current): boolean {

@@ -1,7 +1,7 @@
 /**
  * Cuts ranges of keys into disjoint pieces, so that one transaction returns which pieces have keys, how many, and the
- * first key of each. For every count, the server walks its index over the whole range (0.22 µs per key, measured on etcd
- * 3.6), so pieces must not overlap. All functions here are pure: they only calculate ranges.
+ * first key of each. For every count, the server walks its index over the whole range (0.22 µs per key, measured on
+ * etcd 3.6), so pieces must not overlap. All functions here are pure: they only calculate ranges.
  */
 
 import { compareBytes, concatBytes, equalBytes } from '../base/bytes';
@@ -20,8 +20,8 @@ export interface CountedSpan {
 }
 
 /**
- * The maximum number of prefixes of a first key to cut at. Together with the up to 98 boundaries of {@link fanBoundaries}
- * and the ends of the range, this stays within the 128 operations of a transaction.
+ * The maximum number of prefixes of a first key to cut at. Together with the up to 98 boundaries of
+ * {@link fanBoundaries} and the ends of the range, this stays within the 128 operations of a transaction.
  */
 const maxSteps = 28;
 
@@ -101,9 +101,9 @@ export function cutAfterFirst(span: CountedSpan, childEnd: Uint8Array): Span[] {
 }
 
 /**
- * Cuts as {@link cutAfterFirst}, and a large span also where a name can differ from the first one in a letter or a digit. Names that
- * begin alike then get a piece each, so that the server does not walk their keys again to separate them. Returns at most 128 pieces,
- * and never cuts a child of a level.
+ * Cuts as {@link cutAfterFirst}, and a large span also where a name can differ from the first one in a letter or a
+ * digit. Names that begin alike then get a piece each, so that the server does not walk their keys again to separate
+ * them. Returns at most 128 pieces, and never cuts a child of a level.
  */
 export function cutBetweenNames(span: CountedSpan, childEnd: Uint8Array): Span[] {
   const pieces = cutAfterFirst(span, childEnd);

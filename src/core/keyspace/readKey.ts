@@ -24,7 +24,8 @@ export async function readKey(
 const goneCodes: readonly ErrorCode[] = ['revision.compacted', 'log.valueMissing'];
 
 /**
- * Returns a key at an earlier revision, or `compacted` if that revision was compacted, or if its value is not in a write-ahead log.
+ * Returns a key at an earlier revision, or `compacted` if that revision was compacted, or if its value is not in a
+ * write-ahead log.
  * @throws EtcdscopeError whatever else the reader throws.
  */
 export async function readPast(
@@ -44,8 +45,8 @@ export async function readPast(
 export type PastKey = Pick<KeyValue, 'key'> & { readonly revision: bigint };
 
 /**
- * Returns several keys, each at its own revision, or `compacted`, as {@link readPast} does. Reads them in one request, unless one of them
- * is compacted.
+ * Returns several keys, each at its own revision, or `compacted`, as {@link readPast} does. Reads them in one request,
+ * unless one of them is compacted.
  * @param keys At most as many as `KeyspaceReader.ranges` accepts.
  * @throws EtcdscopeError whatever else the reader throws.
  */

@@ -34,8 +34,8 @@ interface Permissions {
 const everyKey: Span = { key: new Uint8Array([0]), rangeEnd: endOfKeyspace };
 
 /**
- * A revision that no cluster reaches. etcd checks permissions before it checks the revision, so a request for all keys at
- * this revision shows whether the user can read them, and etcd does not have to count them.
+ * A revision that no cluster reaches. etcd checks permissions before it checks the revision, so a request for all keys
+ * at this revision shows whether the user can read them, and etcd does not have to count them.
  */
 const unreachableRevision = 2n ** 63n - 1n;
 
@@ -130,8 +130,8 @@ export class ReadableKeyspace implements KeyspaceReader {
 }
 
 /**
- * Returns the parts of the keyspace for which the user has a permission. Returns undefined if that is the whole keyspace,
- * or if the user is unknown.
+ * Returns the parts of the keyspace for which the user has a permission. Returns undefined if that is the whole
+ * keyspace, or if the user is unknown.
  * @throws whatever the source throws.
  */
 async function findLimit(
@@ -166,7 +166,10 @@ export function commonParts(
   return isReadable(range, common) ? undefined : common;
 }
 
-/** Returns true if one of the parts contains the whole range. etcd denies a range if the user may not read one of its keys. */
+/**
+ * Returns true if one of the parts contains the whole range. etcd denies a range if the user may not read one of its
+ * keys.
+ */
 export function isReadable(range: KeyRange, parts: readonly Span[]): boolean {
   const span = spanOf(range);
   const [only] = clippedTo(parts, span);
@@ -175,8 +178,8 @@ export function isReadable(range: KeyRange, parts: readonly Span[]): boolean {
 
 /**
  * Returns the readable keys of a range as single keys and prefixes, in key order. A part that is neither, such as the
- * union of the prefixes `a1` and `a2`, is returned as several. Omits the keys after the last whole prefix of a part, and
- * everything beyond the limit.
+ * union of the prefixes `a1` and `a2`, is returned as several. Omits the keys after the last whole prefix of a part,
+ * and everything beyond the limit.
  */
 export function readablePrefixes(range: KeyRange, parts: readonly Span[], limit: number): readonly KeyRange[] {
   const prefixes: KeyRange[] = [];
@@ -208,7 +211,9 @@ export class WritableKeys {
 
   constructor(private readonly source: Pick<PermittingReader, 'permissions'>) {}
 
-  /** The writable parts, empty for a user who can only read. Undefined if everything is writable, or if this is unknown. */
+  /**
+   * The writable parts, empty for a user who can only read. Undefined if everything is writable, or if this is unknown.
+   */
   get knownParts(): readonly Span[] | undefined {
     return this.limit;
   }
@@ -229,8 +234,8 @@ export class WritableKeys {
   }
 
   /**
-   * Reads the permissions once. etcd stores this request in its log like a write, so later calls return the first result.
-   * Call this only if authentication is enabled: etcd keeps the roles of users even if it is disabled.
+   * Reads the permissions once. etcd stores this request in its log like a write, so later calls return the first
+   * result. Call this only if authentication is enabled: etcd keeps the roles of users even if it is disabled.
    * @throws whatever the source throws.
    */
   read(): Promise<void> {

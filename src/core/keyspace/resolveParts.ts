@@ -19,15 +19,21 @@ const maxKeysRead = 1_000;
 const maxCallsAtOnce = 4;
 
 /**
- * The maximum number of keys in the ranges of one transaction, an index walk of about 10 ms. etcd logs reads over 100 ms
- * as slow.
+ * The maximum number of keys in the ranges of one transaction, an index walk of about 10 ms. etcd logs reads over 100
+ * ms as slow.
  */
 const maxKeysWalked = 50_000;
 
-/** From this number of keys on, the first walk over a level is divided among concurrent calls. That takes one more round trip. */
+/**
+ * From this number of keys on, the first walk over a level is divided among concurrent calls. That takes one more round
+ * trip.
+ */
 const parallelFrom = 4 * maxKeysWalked;
 
-/** The maximum number of keys that one transaction returns, so that the response stays below gRPC's 4 MiB with keys of 1 kB. */
+/**
+ * The maximum number of keys that one transaction returns, so that the response stays below gRPC's 4 MiB with keys of 1
+ * kB.
+ */
 const maxKeysReturned = 3_000;
 
 /** Splitting can take several more round trips, which are not worth it for this many keys. */
@@ -70,7 +76,10 @@ export async function findParts(
 
 const letters = [...'abcdefghijklmnopqrstuvwxyz'];
 
-/** Returns where to cut a level before any key is known, for at most one transaction. A directory that ends at a boundary is counted at once. */
+/**
+ * Returns where to cut a level before any key is known, for at most one transaction. A directory that ends at a
+ * boundary is counted at once.
+ */
 function firstBoundaries(level: Level, likelyDirectories: readonly string[]): readonly Uint8Array[] {
   const below = (name: string) => concatBytes(level.prefix, bytesFromText(name));
   const ends = likelyDirectories
@@ -83,8 +92,8 @@ function firstBoundaries(level: Level, likelyDirectories: readonly string[]): re
 }
 
 /**
- * Reads in concurrent calls, because a server walks the ranges of one transaction on one processor. They require a common revision, which
- * the first read reports.
+ * Reads in concurrent calls, because a server walks the ranges of one transaction on one processor. They require a
+ * common revision, which the first read reports.
  */
 async function readInParallel(context: ReadContext, reads: readonly CountedRead[]): Promise<readonly RangeResult[]> {
   const first = await readCounted(context, reads.slice(0, 1));

@@ -24,7 +24,10 @@ interface Rest extends Span {
   readonly behind?: Uint8Array;
   /** Its first key, if it can be cut before any page is read, for which the server would count it once more. */
   readonly first?: Uint8Array;
-  /** The end of its first few keys. They show the size of its values, without the server counting the whole range for that. */
+  /**
+   * The end of its first few keys. They show the size of its values, without the server counting the whole range for
+   * that.
+   */
   readonly probe?: Pick<Rest, 'rangeEnd' | 'count'> | undefined;
 }
 
@@ -41,11 +44,14 @@ interface Lane {
 }
 
 /**
- * For each page, the server counts the remaining keys of its range, which took etcd 3.5.30 0.8 µs a key. Ranges with more pages than this are
- * cut first.
+ * For each page, the server counts the remaining keys of its range, which took etcd 3.5.30 0.8 µs a key. Ranges with
+ * more pages than this are cut first.
  */
 const maxPagesOfLane = 4;
-/** Before 3.7, etcd loads the values even if it omits them. They are assumed to have the size of an object of Kubernetes. */
+/**
+ * Before 3.7, etcd loads the values even if it omits them. They are assumed to have the size of an object of
+ * Kubernetes.
+ */
 const omittedValueBytes = 2048;
 /** What a key takes in memory beside its value. */
 const bytesOfKey = 256;
@@ -240,11 +246,13 @@ export class RevisionWalk {
     );
     checkSameCount({ count: sumOf(results, piece => piece.count) }, count);
     const rests = results.flatMap(({ keyValues, count: own }, index): readonly Rest[] => {
-      const [first, last] = [keyValues[0]?.key, keyValues.at(-1)?.key];
+      const first = keyValues[0]?.key;
+      const last = keyValues.at(-1)?.key;
       if (!first || !last) {
         return [];
       }
-      // Cuts that follow each other without a page must halve the range, so that keys cannot be chosen to make them endless.
+      // Cuts that follow each other without a page must halve the range, so that keys cannot be chosen to make them
+      // endless.
       const canCut = behind !== undefined || own <= count / 2;
       const probe = { rangeEnd: nextKey(last), count: keyValues.length };
       return [{ ...(pieces[index] as Span), key: first, count: own, probe, ...(canCut && { first }) }];

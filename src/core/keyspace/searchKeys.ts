@@ -29,8 +29,9 @@ export interface FoundKey {
 }
 
 /**
- * Yields the keys whose text, as returned by `keyText`, matches the query (see `keyPattern`), or for which it is true, in key
- * order. This searches the store page by page, independent of what was listed before, and keeps only one page in memory.
+ * Yields the keys whose text, as returned by `keyText`, matches the query (see `keyPattern`), or for which it is true,
+ * in key order. This searches the store page by page, independent of what was listed before, and keeps only one page in
+ * memory.
  * @throws EtcdscopeError as `walkKeys` does.
  */
 export async function* searchKeys(

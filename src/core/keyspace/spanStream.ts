@@ -10,7 +10,10 @@ export interface SpanStreamOptions extends Pick<RangeRequest, 'revision' | 'keys
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Reads a span in one request, which takes a third of the time that pages take. Can end early, see `KeyspaceReader.stream`. */
+/**
+ * Reads a span in one request, which takes a third of the time that pages take. Can end early, see
+ * `KeyspaceReader.stream`.
+ */
 export class SpanStream {
   private readonly closing = new AbortController();
   private readonly parts: AsyncIterator<readonly KeyValue[]> | undefined;

@@ -19,8 +19,8 @@ export interface WalkedPage extends Pick<ValuesPage, 'walked' | 'total'> {
 }
 
 /**
- * Yields all keys that begin with `prefix`, in key order and page by page, without their values. A key that exists all the time is returned
- * exactly once, even if a compaction moves the walk to a new revision: see {@link walkSpans}.
+ * Yields all keys that begin with `prefix`, in key order and page by page, without their values. A key that exists all
+ * the time is returned exactly once, even if a compaction moves the walk to a new revision: see {@link walkSpans}.
  * @throws EtcdscopeError `revision.compacted` for a requested revision, and whatever the reader throws.
  */
 export async function* walkKeys(

@@ -13,8 +13,8 @@ export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValu
   /** True if values can share the memory of their page: for callers that do not keep them. */
   readonly sharesMemory?: boolean;
   /**
-   * With `sharesMemory`: true if the caller is done with all values when it asks for the next page. They are empty afterwards. Otherwise, V8
-   * lets about 60 MB of responses pile up before it collects them.
+   * With `sharesMemory`: true if the caller is done with all values when it asks for the next page. They are empty
+   * afterwards. Otherwise, V8 lets about 60 MB of responses pile up before it collects them.
    */
   readonly freesValues?: boolean;
   /** The revision to read at. Defaults to the current revision, which is then used for the whole walk. */
@@ -23,7 +23,10 @@ export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValu
   readonly keysOnly?: boolean;
   /** Omits all keys with one of these prefixes. */
   readonly except?: readonly Uint8Array[];
-  /** Yields pages as they were read, up to 2 MiB: for callers that send requests for each page, or let the event loop run themselves. */
+  /**
+   * Yields pages as they were read, up to 2 MiB: for callers that send requests for each page, or let the event loop
+   * run themselves.
+   */
   readonly wholePages?: boolean;
   readonly signal?: AbortSignal;
 }
@@ -40,12 +43,16 @@ export interface ValuesPage {
   readonly moves: number;
 }
 
-/** The number of keys of a first page without values, which a user may be waiting for, and of later pages: 5 MB with keys of 1 kB. */
-const [firstKeysWithoutValues, maxKeysWithoutValues] = [1_000, 5_000];
+/**
+ * The number of keys of a first page without values, which a user may be waiting for, and of later pages: 5 MB with
+ * keys of 1 kB.
+ */
+const firstKeysWithoutValues = 1_000;
+const maxKeysWithoutValues = 5_000;
 const maxRetriesWithoutProgress = 3;
 /**
- * What a caller works on at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that: a page of 2 MiB would
- * block VS Code for many seconds.
+ * What a caller works on at once. It can take 10 µs for each byte of a value, and the event loop has to wait for that:
+ * a page of 2 MiB would block VS Code for many seconds.
  */
 export const maxBytesOfTurn = 16 * 1024;
 const workLimits: BatchLimits<KeyValue> = {
@@ -69,8 +76,8 @@ export async function* splitPage(page: readonly KeyValue[]): AsyncGenerator<read
  *
  * The walk stays at one revision. If it is compacted in the meantime and the caller did not request it, the walk
  * continues after the last key at the current revision.
- * @throws EtcdscopeError `revision.compacted` for a requested revision, `call.failed` for a response that no store gives,
- * and whatever the reader throws.
+ * @throws EtcdscopeError `revision.compacted` for a requested revision, `call.failed` for a response that no store
+ * gives, and whatever the reader throws.
  */
 export function walkValues(
   reader: KeyspaceReader,

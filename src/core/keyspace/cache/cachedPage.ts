@@ -3,11 +3,15 @@ import { firstNotBefore } from '../../base/collections';
 import { spellingsOf } from '../keyPattern';
 import type { Span } from '../partition';
 
-/** What an inspection has learned from a value. It is cached instead of the value, so it must contain nothing secret. */
+/**
+ * What an inspection has learned from a value. It is cached instead of the value, so it must contain nothing secret.
+ */
 export interface Summary {
   /** Numbers such as sizes. Every summary of a collector must have the same number of entries. */
   readonly numbers: readonly number[];
-  /** A text, which is stored once per page. It must not be a slice of a longer string, which V8 would keep in memory. */
+  /**
+   * A text, which is stored once per page. It must not be a slice of a longer string, which V8 would keep in memory.
+   */
   readonly text: string;
 }
 
@@ -23,10 +27,15 @@ interface Lines<Content> {
   readonly ends: Uint32Array;
 }
 
-/** Patterns that a key must all match, ignoring case. Each is a group of alternative texts, which have slashes only at their ends. */
+/**
+ * Patterns that a key must all match, ignoring case. Each is a group of alternative texts, which have slashes only at
+ * their ends.
+ */
 export type Clues = readonly RegExp[];
 
-const [lineBreak, slash, backslash] = [0x0a, 0x2f, 0x5c];
+const lineBreak = 0x0a;
+const slash = 0x2f;
+const backslash = 0x5c;
 /** The estimated overhead of a page, in bytes. */
 const ownBytes = 1000;
 
@@ -35,7 +44,10 @@ export class CachedPage {
   readonly directory: Uint8Array;
   /** The estimated size of the page in memory. */
   readonly bytes: number;
-  /** The rest of each key, beginning with the last slash of the directory. A clue is therefore entirely in the directory or entirely here. */
+  /**
+   * The rest of each key, beginning with the last slash of the directory. A clue is therefore entirely in the directory
+   * or entirely here.
+   */
   private readonly rests: Lines<Buffer>;
   /** The rests as they are displayed, in lowercase; undefined if no key needs escapes. */
   private readonly displayed: Lines<string> | undefined;
@@ -112,7 +124,8 @@ export class CachedPage {
     } else if (missing.length > 0) {
       text = content.toString('latin1');
     }
-    // Finds the next key that contains all clues: the clues take turns to skip to their next match, until all match the same line.
+    // Finds the next key that contains all clues: the clues take turns to skip to their next match, until all match the
+    // same line.
     for (let line = 0, turn = 0, agreeing = 0; line < this.count; turn++) {
       const clue = missing[turn % missing.length];
       if (clue) {
@@ -146,7 +159,8 @@ export class CachedPage {
  * @param texts In lowercase.
  */
 export function clueOf(texts: readonly string[]): RegExp {
-  // The texts are escaped, so the pattern cannot backtrack. Without texts it matches NUL, which no displayed key contains.
+  // The texts are escaped, so the pattern cannot backtrack. Without texts it matches NUL, which no displayed key
+  // contains.
   return new RegExp(texts.map(text => text.replaceAll(/[^\w\u0080-\uffff]/g, '\\$&')).join('|') || '\\0', 'gi');
 }
 

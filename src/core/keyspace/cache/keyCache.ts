@@ -1,6 +1,6 @@
 /**
- * The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in memory, and never
- * contains values.
+ * The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in
+ * memory, and never contains values.
  */
 import { LRUCache } from 'lru-cache';
 import { compareBytes, equalBytes } from '../../base/bytes';
@@ -21,7 +21,10 @@ export interface DatedPage {
 const defaultMaxBytes = 100 * 1024 * 1024;
 const maxReadings = 8;
 
-/** The cached readings of one reader. They must not be used with a different reader, not even for the same cluster after a restore. */
+/**
+ * The cached readings of one reader. They must not be used with a different reader, not even for the same cluster after
+ * a restore.
+ */
 export class KeyCache {
   private readonly readings = new LRUCache<string, CachedReading>({ max: maxReadings });
 
@@ -56,8 +59,8 @@ export class KeyCache {
 }
 
 /**
- * Cached pages in key order, which do not overlap. There can be gaps between them, so a read can stop anywhere, and several reads can run
- * at once.
+ * Cached pages in key order, which do not overlap. There can be gaps between them, so a read can stop anywhere, and
+ * several reads can run at once.
  */
 export class CachedReading {
   private pages: DatedPage[] = [];
@@ -108,7 +111,9 @@ export class CachedReading {
   }
 
   clear(): void {
-    [this.pages, this.bytes, this.count] = [[], 0, 0];
+    this.pages = [];
+    this.bytes = 0;
+    this.count = 0;
   }
 
   private indexesOf({ key, rangeEnd }: Span): readonly [from: number, to: number] {

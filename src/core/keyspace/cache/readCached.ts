@@ -14,7 +14,10 @@ import { type PageContext, readCachedKeys, type Summarizer, updatePage } from '.
 
 export interface ReadCachedOptions extends CallOptions {
   readonly summarizer?: Summarizer;
-  /** A time in milliseconds since 1970. Pages that were read since then are used without a request. By default, all pages are updated. */
+  /**
+   * A time in milliseconds since 1970. Pages that were read since then are used without a request. By default, all
+   * pages are updated.
+   */
   readonly freshSince?: number;
 }
 
@@ -24,8 +27,8 @@ export interface CachedProgress extends DatedPage, Pick<ValuesPage, 'walked' | '
 }
 
 /**
- * A page ends at the first of these limits. Values count although they are not cached, because etcd reads them to find those that have
- * changed.
+ * A page ends at the first of these limits. Values count although they are not cached, because etcd reads them to find
+ * those that have changed.
  */
 const maxKeys = 1000;
 const maxKeyBytes = 256 * 1024;
@@ -37,9 +40,9 @@ const maxCallsAtOnce = 2;
 const maxRetriesWithoutProgress = 3;
 
 /**
- * Yields the keys of spans in key order, each once, and caches them. Gaps of the cache are read in full; of cached pages, only the changes
- * are read. Like `walkValues`, it stays at one revision unless that is compacted. If the caller stops early, the pages read so far stay
- * cached.
+ * Yields the keys of spans in key order, each once, and caches them. Gaps of the cache are read in full; of cached
+ * pages, only the changes are read. Like `walkValues`, it stays at one revision unless that is compacted. If the caller
+ * stops early, the pages read so far stay cached.
  * @param spans Disjoint, and in key order.
  * @throws EtcdscopeError as `walkValues` does.
  */
@@ -50,7 +53,9 @@ export async function* readCached(
   options: ReadCachedOptions = {},
 ): AsyncGenerator<CachedProgress, void, undefined> {
   let read = new RevisionRead(reader, kept, options);
-  let [walked, moves, retriesWithoutProgress] = [0, 0, 0];
+  let walked = 0;
+  let moves = 0;
+  let retriesWithoutProgress = 0;
   let cachedAhead = spans.flatMap(span => kept.pagesIn(span)).reduce((sum, { page }) => sum + page.count, 0);
   for (const span of spans) {
     for (let rest: Span | undefined = span; rest; ) {

@@ -23,11 +23,15 @@ export interface PageContext {
   readonly summarizer: Summarizer | undefined;
 }
 
-/** A page with more keys is read again, which splits it. For `minModRevision`, etcd loads all values of the range into memory. */
+/**
+ * A page with more keys is read again, which splits it. For `minModRevision`, etcd loads all values of the range into
+ * memory.
+ */
 const maxKeysUpdated = 2000;
 
 /**
- * Updates a page to a later revision by transferring only the changed keys. Returns undefined if the page must be read again.
+ * Updates a page to a later revision by transferring only the changed keys. Returns undefined if the page must be read
+ * again.
  * @param count The number of keys in its span at that revision.
  * @throws EtcdscopeError `call.failed` for an inconsistent response, and whatever the reader throws.
  */
@@ -66,7 +70,10 @@ export async function readCachedKeys(
   return keyValues.map(({ key }, index) => ({ key, summary: summaries?.[index] }));
 }
 
-/** Reads the keys of a page, or only those written since `minModRevision`. Returns undefined if the response is too large. */
+/**
+ * Reads the keys of a page, or only those written since `minModRevision`. Returns undefined if the response is too
+ * large.
+ */
 async function read(
   { reader, revision, signal, summarizer }: PageContext,
   { span }: CachedPage,
@@ -106,8 +113,8 @@ function merged(former: readonly CachedKey[], written: readonly CachedKey[]): re
 }
 
 /**
- * Returns the keys that still exist. The result ends early at an existing key that is not among `keys`, which the caller detects by the
- * count.
+ * Returns the keys that still exist. The result ends early at an existing key that is not among `keys`, which the
+ * caller detects by the count.
  */
 function common(keys: readonly CachedKey[], existing: readonly KeyValue[]): readonly CachedKey[] {
   let at = 0;

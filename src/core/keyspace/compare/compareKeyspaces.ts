@@ -17,7 +17,10 @@ export interface CompareOptions extends CallOptions {
   readonly everyValue?: boolean;
   /** Finds only the keys that exist on one side, and reads no values. */
   readonly keysOnly?: boolean;
-  /** Called when both sides have responded, with the revisions that are compared, then about once per page, and at the end. */
+  /**
+   * Called when both sides have responded, with the revisions that are compared, then about once per page, and at the
+   * end.
+   */
   readonly onProgress?: (progress: CompareProgress) => void;
 }
 
@@ -29,14 +32,20 @@ export interface CompareProgress {
   readonly compared: number;
   /** The number of keys to compare. Increases once if it turns out that all values must be read. */
   readonly total: number;
-  /** `revisions` as long as both sides can be states of one history, in which equal revisions of a key mean equal values. */
+  /**
+   * `revisions` as long as both sides can be states of one history, in which equal revisions of a key mean equal
+   * values.
+   */
   readonly basis: 'revisions' | 'values';
   /** The number of keys that both sides wrote at the same revisions, as states of one history do. */
   readonly shared: number;
   readonly found: Readonly<Record<DifferenceKind, number>>;
 }
 
-/** The number of keys to compare in one step and between progress reports, and of keys to hold back before values are read. */
+/**
+ * The number of keys to compare in one step and between progress reports, and of keys to hold back before values are
+ * read.
+ */
 const keysAStep = 2_000;
 
 /** The number of keys that only their values can decide, after which these values are read. */
@@ -46,9 +55,9 @@ const maxInDoubt = 512;
  * Yields the differences from the left side to the right, by keys and the bytes of their values. This merges two walks,
  * each at one revision, and keeps a few pages in memory, no matter how many keys there are.
  *
- * Reads values only if they can differ. As long as every key is consistent with one history of both sides (a cluster and
- * its snapshot, or one cluster at two revisions), a key with equal revisions has equal values. To verify this, the values
- * of the keys that were written last are read. At the first contradiction, all values are read.
+ * Reads values only if they can differ. As long as every key is consistent with one history of both sides (a cluster
+ * and its snapshot, or one cluster at two revisions), a key with equal revisions has equal values. To verify this, the
+ * values of the keys that were written last are read. At the first contradiction, all values are read.
  *
  * The differences are in key order, except after a late contradiction: then changes of keys before it can follow those
  * after it. Returns the last progress.
@@ -126,8 +135,8 @@ class Comparison {
 
   /** Returns true if the newer side has another revision of a key, although it is as old as the older side. */
   private hasDiverged(left: KeyValue, right: KeyValue): boolean {
-    const [newer, revision] =
-      this.left.revision <= this.right.revision ? [right, this.left.revision] : [left, this.right.revision];
+    const newer = this.left.revision <= this.right.revision ? right : left;
+    const revision = this.left.revision <= this.right.revision ? this.left.revision : this.right.revision;
     const isKnown = !left.isLikely && !right.isLikely;
     return isKnown && newer.modRevision <= revision && left.modRevision !== right.modRevision;
   }
@@ -284,7 +293,10 @@ function compareNextKeys(left: Uint8Array | undefined, right: Uint8Array | undef
   return right ? compareBytes(left, right) : -1;
 }
 
-/** Without a value, only the revision can show that nothing was written. A log does not know the other numbers of such a key. */
+/**
+ * Without a value, only the revision can show that nothing was written. A log does not know the other numbers of such a
+ * key.
+ */
 function areEqual(left: KeyValue, right: KeyValue): boolean {
   return left.isValueMissing || right.isValueMissing
     ? left.modRevision === right.modRevision

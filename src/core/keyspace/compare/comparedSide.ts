@@ -16,7 +16,10 @@ export class ComparedSide implements KeyspaceReader {
     readonly count: number,
   ) {}
 
-  /** @param asked The revision to read at. Defaults to the current revision, which is then used for the whole comparison. */
+  /**
+   * @param asked The revision to read at. Defaults to the current revision, which is then used for the whole
+   * comparison.
+   */
   static async open(
     side: 'left' | 'right',
     reader: KeyspaceReader,
@@ -111,9 +114,10 @@ export class ValueComparison {
   ) {}
 
   /**
-   * Returns for each key, in the given order, whether its values differ; undefined if no file has one of them. All keys must exist on both
-   * sides.
-   * @throws EtcdscopeError whatever the readers throw; `call.failed` if a key is missing at a revision that had it before.
+   * Returns for each key, in the given order, whether its values differ; undefined if no file has one of them. All keys
+   * must exist on both sides.
+   * @throws EtcdscopeError whatever the readers throw; `call.failed` if a key is missing at a revision that had it
+   * before.
    */
   async differing(keys: readonly Uint8Array[], { signal }: CallOptions): Promise<readonly (boolean | undefined)[]> {
     const differ: (boolean | undefined)[] = [];

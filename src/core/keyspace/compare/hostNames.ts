@@ -1,4 +1,7 @@
-/** The names of hosts in a text: what differs between two environments, and is wrong in a value that was copied from one to the other. */
+/**
+ * The names of hosts in a text: what differs between two environments, and is wrong in a value that was copied from one
+ * to the other.
+ */
 
 /** Characters of a text that are read. */
 const maxRead = 64 * 1024;
@@ -12,8 +15,8 @@ const fileEnding =
   /^(?:ya?ml|json|xml|toml|conf|cfg|ini|properties|txt|log|md|html?|css|[jt]sx?|py|go|java|class|jar|sh|sql|png|jpe?g|svg|pem|crt|key|db|gz|tar|zip)$/i;
 
 /**
- * Returns the host names and IPv4 addresses in a text, each once and in their order. A name of one or two parts counts only in a URL,
- * because `db.pool` can be anything. Never returns the user and the password of a URL.
+ * Returns the host names and IPv4 addresses in a text, each once and in their order. A name of one or two parts counts
+ * only in a URL, because `db.pool` can be anything. Never returns the user and the password of a URL.
  * @param urlsOnly True for a text with secrets: a password such as `a.b.cde` would look like a host.
  */
 export function hostNamesIn(text: string, { urlsOnly = false } = {}): readonly string[] {

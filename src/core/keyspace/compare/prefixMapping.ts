@@ -11,7 +11,10 @@ import type { KeyspaceReader } from '../keyspaceReader';
 import { clippedTo } from '../limitedReader';
 import type { Span } from '../partition';
 
-/** Pairs the keys below two prefixes by what follows the prefix: `/shop/staging/web` is `/shop/web` in an environment at `/shop/`. */
+/**
+ * Pairs the keys below two prefixes by what follows the prefix: `/shop/staging/web` is `/shop/web` in an environment at
+ * `/shop/`.
+ */
 export interface PrefixMapping {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
@@ -21,7 +24,10 @@ export function reversedMapping({ from, to }: PrefixMapping): PrefixMapping {
   return { from: to, to: from };
 }
 
-/** Returns the key that a key is paired with; undefined for keys outside `from`, and if the pair would have an empty name. */
+/**
+ * Returns the key that a key is paired with; undefined for keys outside `from`, and if the pair would have an empty
+ * name.
+ */
 export function mappedKey(key: Uint8Array, { from, to }: PrefixMapping): Uint8Array | undefined {
   const isMapped = startsWithBytes(key, from) && to.length + key.length > from.length;
   return isMapped ? concatBytes(to, key.subarray(from.length)) : undefined;

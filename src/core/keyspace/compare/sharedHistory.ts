@@ -1,9 +1,9 @@
 /**
- * Determines whether two sides are states of one history, in which equal revisions of a key mean equal values. The ids of
- * cluster and members do not show this: a cluster that was restored from a snapshot with the same names and the same
- * token has the same ids (etcd-io/etcd, etcdutl/snapshot, restore), but then writes different data at the same revisions.
- * Therefore this compares the keys: two histories that diverged contradict each other at the first key that only one of
- * them wrote.
+ * Determines whether two sides are states of one history, in which equal revisions of a key mean equal values. The ids
+ * of cluster and members do not show this: a cluster that was restored from a snapshot with the same names and the same
+ * token has the same ids (etcd-io/etcd, etcdutl/snapshot, restore), but then writes different data at the same
+ * revisions. Therefore this compares the keys: two histories that diverged contradict each other at the first key that
+ * only one of them wrote.
  */
 import type { KeyValue } from '../../base/keyValue';
 
@@ -22,8 +22,8 @@ export function hasEqualRevisions(a: KeyNumbers, b: KeyNumbers): boolean {
 }
 
 /**
- * Returns true if no history can lead from the older state of a key to the newer one: the older side must have everything
- * that the newer side wrote up to the revision of the older side.
+ * Returns true if no history can lead from the older state of a key to the newer one: the older side must have
+ * everything that the newer side wrote up to the revision of the older side.
  */
 export function isContradiction(
   older: KeyNumbers | undefined,

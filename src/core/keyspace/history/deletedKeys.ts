@@ -47,7 +47,10 @@ export interface DeletedKey extends KeyDifference {
 }
 
 export interface DeletedKeysOptions extends CallOptions {
-  /** The keyspace in which the keys are missing, if it is not that of the deletions: the cluster to which a file belongs. */
+  /**
+   * The keyspace in which the keys are missing, if it is not that of the deletions: the cluster to which a file
+   * belongs.
+   */
   readonly current?: KeyspaceReader;
 }
 

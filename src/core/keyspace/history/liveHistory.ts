@@ -1,8 +1,8 @@
 /**
- * Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state of
- * the key just before its last write is the result of the previous write. This ends at the creation of the key. Earlier
- * revisions are available only as watch events, and for these a server reads all later revisions, of all keys. So only
- * recent ones are searched (see replayLimits.ts).
+ * Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state
+ * of the key just before its last write is the result of the previous write. This ends at the creation of the key.
+ * Earlier revisions are available only as watch events, and for these a server reads all later revisions, of all keys.
+ * So only recent ones are searched (see replayLimits.ts).
  */
 
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../base/errors';
@@ -122,8 +122,8 @@ class HistoryWalk {
   }
 
   /**
-   * Returns the events of the key, newest first, in the window that ends with `last`, a revision at which the key did not
-   * exist.
+   * Returns the events of the key, newest first, in the window that ends with `last`, a revision at which the key did
+   * not exist.
    */
   private async eventsUpTo(
     last: bigint,

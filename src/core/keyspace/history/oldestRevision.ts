@@ -5,8 +5,8 @@ import { readPast } from '../readKey';
 const readsAtOnce = 8;
 
 /**
- * Returns the oldest revision that can be read: that of the last compaction, or 1n. etcd has no call for this, so it is searched for
- * with small reads, in about eight round trips.
+ * Returns the oldest revision that can be read: that of the last compaction, or 1n. etcd has no call for this, so it is
+ * searched for with small reads, in about eight round trips.
  * @param key Any key that the user can read. It need not exist.
  * @param newest The current revision.
  * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
@@ -36,8 +36,9 @@ export async function oldestRevision(
 }
 
 /**
- * Returns a revision at which a key can be read as it was at the given one. A compaction keeps the last write before it, but etcd refuses
- * to read at the revision of that write. Returns the given revision if it is readable, or if that state of the key is gone.
+ * Returns a revision at which a key can be read as it was at the given one. A compaction keeps the last write before
+ * it, but etcd refuses to read at the revision of that write. Returns the given revision if it is readable, or if that
+ * state of the key is gone.
  * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
  */
 export async function readableRevision(

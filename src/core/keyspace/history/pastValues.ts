@@ -8,16 +8,21 @@ export interface PastValuesOptions extends CallOptions {
 }
 
 export interface PastValues {
-  /** The revision of the last compaction, 0n for none. Values that were replaced before it are no longer in the store. */
+  /**
+   * The revision of the last compaction, 0n for none. Values that were replaced before it are no longer in the store.
+   */
   readonly compactRevision: bigint;
   /**
-   * For each prefix, in the given order: the number of values written up to the revision that are not encrypted at rest,
-   * including the current ones.
+   * For each prefix, in the given order: the number of values written up to the revision that are not encrypted at
+   * rest, including the current ones.
    */
   readonly stored: readonly number[];
   /** The first {@link maxPastKeys} keys with such values, in the order in which they were found. */
   readonly keys: readonly Uint8Array[];
-  /** For each prefix: the number of additional values that remain in free pages of the file. Absent if those cannot be read. */
+  /**
+   * For each prefix: the number of additional values that remain in free pages of the file. Absent if those cannot be
+   * read.
+   */
   readonly freed?: readonly number[];
   /** The number of free pages whose content is no longer readable: they can contain parts of older values. */
   readonly fragments?: number;

@@ -1,6 +1,6 @@
 /**
- * Knows when revisions were written, from the responses of a cluster. etcd stores no times, but every response has the current revision: it
- * was reached when the response arrived, and no later one existed when the request was sent.
+ * Knows when revisions were written, from the responses of a cluster. etcd stores no times, but every response has the
+ * current revision: it was reached when the response arrived, and no later one existed when the request was sent.
  */
 import { uptime } from 'node:os';
 import { isRecord } from '../../base/isRecord';
@@ -16,7 +16,10 @@ export interface TimeSpan {
 export interface PastRevision {
   /** The current revision at that time, or the last one before it that is known. */
   readonly revision: bigint;
-  /** The last moment at which it was certainly the current one, in milliseconds since 1970; not after the requested time. */
+  /**
+   * The last moment at which it was certainly the current one, in milliseconds since 1970; not after the requested
+   * time.
+   */
   readonly time: number;
 }
 
@@ -40,7 +43,10 @@ interface Point {
 const maxPoints = 240;
 /** Milliseconds in which at most two points are added. */
 const minInterval = 1000;
-/** Milliseconds by which the local clock can differ from the time that has passed, and the share of that time by which NTP can slow it. */
+/**
+ * Milliseconds by which the local clock can differ from the time that has passed, and the share of that time by which
+ * NTP can slow it.
+ */
 const maxDeviation = 2000;
 const maxDrift = 0.001;
 
@@ -59,7 +65,8 @@ export class RevisionClock {
 
   /**
    * Processes the current revision of a cluster.
-   * @param elapsed Milliseconds since it was requested; absent for an event, which does not show whether there are later revisions.
+   * @param elapsed Milliseconds since it was requested; absent for an event, which does not show whether there are
+   * later revisions.
    */
   saw(revision: bigint, elapsed?: number): void {
     const now = this.clock.now();
@@ -91,11 +98,14 @@ export class RevisionClock {
   /** Returns when a revision was written; undefined if that was before the first response, or if it is not reached. */
   timeOf(revision: bigint): TimeSpan | undefined {
     const index = this.points.findIndex(point => point.revision >= revision);
-    const [before, after] = [this.points[index - 1], this.points[index]];
+    const before = this.points[index - 1];
+    const after = this.points[index];
     return before && after && { from: Math.min(before.currentAt, after.reachedBy), to: after.reachedBy };
   }
 
-  /** Returns the current revision of a time in milliseconds since 1970; undefined if that was before the first response. */
+  /**
+   * Returns the current revision of a time in milliseconds since 1970; undefined if that was before the first response.
+   */
   revisionAt(time: number): PastRevision | undefined {
     const found = this.points.findLast(({ reachedBy }) => reachedBy <= time);
     return found && { revision: found.revision, time: Math.min(time, Math.max(found.reachedBy, found.currentAt)) };
@@ -116,8 +126,8 @@ export class RevisionClock {
   }
 
   /**
-   * Adds what an earlier window has saved, unless the clock of the machine was set since. The caller must know that the cluster still has the
-   * same history.
+   * Adds what an earlier window has saved, unless the clock of the machine was set since. The caller must know that the
+   * cluster still has the same history.
    */
   restore(saved: unknown): void {
     const points = pointsFrom(saved);
@@ -152,7 +162,9 @@ export class RevisionClock {
     return last.reachedBy <= now && (hasRestarted || isClose(startedNow, startedAt, now - last.reachedBy));
   }
 
-  /** Forgets all times if the clock of the machine was set: nobody knows whether it was right before or is right now. */
+  /**
+   * Forgets all times if the clock of the machine was set: nobody knows whether it was right before or is right now.
+   */
   private forgetIfSet(now: number): void {
     const startedNow = now - this.clock.uptime();
     const last = this.points.at(-1);
@@ -171,7 +183,8 @@ export class RevisionClock {
       const [before, point, after] = points.slice(index - 1, index + 2) as [Point, Point, Point];
       const cost = (after.reachedBy - before.currentAt) / (now - point.reachedBy + minInterval);
       if (cost < leastCost) {
-        [least, leastCost] = [index, cost];
+        least = index;
+        leastCost = cost;
       }
     }
     points.splice(least, 1);

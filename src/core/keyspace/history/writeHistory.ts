@@ -2,7 +2,10 @@ import type { CallOptions } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import type { Span } from '../partition';
 
-/** A put or a deletion. The values of a file are read only on request, because most writes are classified by their keys alone. */
+/**
+ * A put or a deletion. The values of a file are read only on request, because most writes are classified by their keys
+ * alone.
+ */
 export interface Write {
   readonly key: Uint8Array;
   /** The key as a Latin-1 string, for use in maps. */
@@ -23,21 +26,29 @@ export interface WriteSpan extends CallOptions {
   /** The last revision. Defaults to the current one. */
   readonly until?: bigint | undefined;
   readonly prefix?: Uint8Array | undefined;
-  /** The keys that are needed: disjoint, and in key order. A source omits the writes of other keys if that saves work. */
+  /**
+   * The keys that are needed: disjoint, and in key order. A source omits the writes of other keys if that saves work.
+   */
   readonly within?: readonly Span[] | undefined;
   /** Called with the part of the work that is done, from 0 to 1. */
   readonly progress?: ((share: number) => void) | undefined;
 }
 
 export interface ReadWrites {
-  /** The revision at which reading began. It is later than requested if the history was compacted, or if a limit was reached. */
+  /**
+   * The revision at which reading began. It is later than requested if the history was compacted, or if a limit was
+   * reached.
+   */
   readonly since: bigint;
   readonly until: bigint;
   /** Why writes of the requested span can be missing. `overtaken` means that a compaction came during the read. */
   readonly gap?: 'compacted' | 'limit' | 'overtaken' | 'unconfirmed' | undefined;
 }
 
-/** A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces. Its keys are those of the later one. */
+/**
+ * A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces.
+ * Its keys are those of the later one.
+ */
 export interface WriteHistory extends KeyspaceReader {
   /** True if each key has at most one write, and their order is not that of time. */
   readonly isDifference?: boolean;
