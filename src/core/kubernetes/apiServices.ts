@@ -1,4 +1,6 @@
-/** The aggregated APIs of a cluster. While one is unavailable, discovery is incomplete, and no namespace can be deleted. */
+/**
+ * The aggregated APIs of a cluster. While one is unavailable, discovery is incomplete, and no namespace can be deleted.
+ */
 import { bytesFromText } from '../base/bytes';
 import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../base/keyValue';
 import { decodeValue } from './decodeValue';

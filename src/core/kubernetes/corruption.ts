@@ -6,9 +6,10 @@ import { isResourceName } from './registryObjects';
 import { type RegistryKey, resourceNameOf } from './registryPath';
 
 /**
- * Returns the offset at which a value cannot be decoded as an object; undefined if it can, or if the value is encrypted. A value with the
- * label of an encrypted value but readable content is corrupted as well. Only an API server proves whether it can read a value, so texts
- * about such values name the command that shows it before they recommend any change.
+ * Returns the offset at which a value cannot be decoded as an object; undefined if it can, or if the value is
+ * encrypted. A value with the label of an encrypted value but readable content is corrupted as well. Only an API server
+ * proves whether it can read a value, so texts about such values name the command that shows it before they recommend
+ * any change.
  *
  * Values of keys that belong to no API server can have any content: see {@link corruptedObjectAt}.
  */
@@ -23,8 +24,8 @@ export function corruptedAt({ format, apiVersion, kind, problem, value }: Decode
 }
 
 /**
- * As {@link corruptedAt}, for a key below the prefix of an API server. Other programs also have keys there, such as `/registry/health` of
- * kine: a value without an object is only corrupted below the directory of a known resource.
+ * As {@link corruptedAt}, for a key below the prefix of an API server. Other programs also have keys there, such as
+ * `/registry/health` of kine: a value without an object is only corrupted below the directory of a known resource.
  */
 export function corruptedObjectAt(described: RegistryKey | undefined, decoded: DecodedValue): number | undefined {
   if (described?.name === undefined) {

@@ -53,8 +53,8 @@ function bytesOf(value: JsonValue, isBase64: boolean): Uint8Array | undefined {
 }
 
 /**
- * Returns true if an editor keeps every byte of a value. VS Code removes a byte order mark, unifies line endings, offers to remove
- * Unicode's line separators, and hides control characters.
+ * Returns true if an editor keeps every byte of a value. VS Code removes a byte order mark, unifies line endings,
+ * offers to remove Unicode's line separators, and hides control characters.
  */
 export function isEditableAsText(bytes: Uint8Array): boolean {
   const text = textFromBytes(bytes);

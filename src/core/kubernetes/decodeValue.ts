@@ -67,7 +67,8 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
 }
 
 /**
- * Like {@link decodeValue}, but builds only the selected fields if the value is in protobuf. Never write the result back.
+ * Like {@link decodeValue}, but builds only the selected fields if the value is in protobuf. Never write the result
+ * back.
  * @param check Also checks the fields that it skips. A value with a problem is then decoded completely.
  */
 export function decodePartly(value: Uint8Array, fields: FieldSelection, check?: Check): DecodedValue {

@@ -6,8 +6,8 @@ import { canonicalQuantity } from './protobuf/quantity';
 import { type FieldType, findKind, type MessageType } from './schema/schema';
 
 /**
- * Returns true for an object of a built-in kind, stored as text, with a field that Go cannot read into its struct: `"replicas": "3"`. The
- * API server then fails to list its resource. Unknown fields and null are no such fields.
+ * Returns true for an object of a built-in kind, stored as text, with a field that Go cannot read into its struct:
+ * `"replicas": "3"`. The API server then fails to list its resource. Unknown fields and null are no such fields.
  */
 export function hasWrongFieldType({ format, apiVersion = '', kind = '', object }: DecodedValue): boolean {
   const type = format === 'kubernetes-protobuf' ? undefined : findKind(apiVersion, kind);

@@ -1,9 +1,9 @@
 import { isJsonObject, type JsonValue, listAt, objectAt } from './json';
 
 /**
- * Returns true if an edit removed the last finalizer of an object that is being deleted. An API server removes such an object only while it
- * handles a request that changes it, so after an edit in etcd the object stays (k8s.io/apiserver, pkg/registry/generic/registry/store.go,
- * `ShouldDeleteDuringUpdate`).
+ * Returns true if an edit removed the last finalizer of an object that is being deleted. An API server removes such an
+ * object only while it handles a request that changes it, so after an edit in etcd the object stays (k8s.io/apiserver,
+ * pkg/registry/generic/registry/store.go, `ShouldDeleteDuringUpdate`).
  */
 export function hasLostLastFinalizer(before: JsonValue | undefined, after: JsonValue | undefined): boolean {
   const count = (object: JsonValue | undefined) =>
@@ -12,8 +12,9 @@ export function hasLostLastFinalizer(before: JsonValue | undefined, after: JsonV
 }
 
 /**
- * Returns true if an edit removed the finalizers in the specification of a namespace that is being deleted. From then on,
- * kube-controller-manager no longer deletes the objects in it (k8s.io/kubernetes, pkg/controller/namespace/deletion).
+ * Returns true if an edit removed the finalizers in the specification of a namespace that is being deleted. From then
+ * on, kube-controller-manager no longer deletes the objects in it (k8s.io/kubernetes,
+ * pkg/controller/namespace/deletion).
  */
 export function hasLostNamespaceFinalizer(before: JsonValue | undefined, after: JsonValue | undefined): boolean {
   return (
@@ -21,7 +22,9 @@ export function hasLostNamespaceFinalizer(before: JsonValue | undefined, after: 
   );
 }
 
-/** Returns true if the deletion of an object waits only for its finalizers. A Pod also waits for its containers to stop. */
+/**
+ * Returns true if the deletion of an object waits only for its finalizers. A Pod also waits for its containers to stop.
+ */
 function isWaiting(object: JsonValue | undefined): boolean {
   const { deletionTimestamp, deletionGracePeriodSeconds } = objectAt(object, 'metadata');
   return typeof deletionTimestamp === 'string' && Number(deletionGracePeriodSeconds ?? 0) === 0;

@@ -30,7 +30,9 @@ export function childOf(value: JsonValue | undefined, part: string | number): Js
   return isJsonObject(value) && Object.hasOwn(value, part) ? value[part] : undefined;
 }
 
-/** Returns the value at a path; undefined if there is none. Like the functions below, it accepts a value of any shape. */
+/**
+ * Returns the value at a path; undefined if there is none. Like the functions below, it accepts a value of any shape.
+ */
 export function fieldAt(value: JsonValue | undefined, path: FieldPath): JsonValue | undefined {
   let found = value;
   for (const part of path) {
@@ -120,7 +122,10 @@ function equalLists(a: JsonValue, b: JsonValue): boolean {
   );
 }
 
-/** Returns a copy with a different value at a path, or without that field for undefined. Missing objects on the path are created. */
+/**
+ * Returns a copy with a different value at a path, or without that field for undefined. Missing objects on the path are
+ * created.
+ */
 export function withValueAt(
   value: JsonValue | undefined,
   [name, ...rest]: FieldPath,

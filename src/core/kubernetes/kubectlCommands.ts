@@ -14,16 +14,16 @@ export function isPlainName(name: string): boolean {
 }
 
 /**
- * Returns the object that kubectl would find by the name in a key. A copy below a different prefix has the same name, and the command would
- * affect the object in use.
+ * Returns the object that kubectl would find by the name in a key. A copy below a different prefix has the same name,
+ * and the command would affect the object in use.
  */
 export function namedByKubectl(key: Uint8Array): ObjectKey | undefined {
   return objectOfKey(key, ['/registry']);
 }
 
 /**
- * Returns a command for each object, on lines of their own: by its name, because `--all` would affect others as well. Undefined if there are
- * too many objects, or if a name does not fit.
+ * Returns a command for each object, on lines of their own: by its name, because `--all` would affect others as well.
+ * Undefined if there are too many objects, or if a name does not fit.
  * @param found the keys of the objects, and their number.
  * @param verb such as `delete`.
  * @param typeOf the type as kubectl takes it. Defaults to the name of the resource.
@@ -49,16 +49,22 @@ export function objectCommands(
     .join('\n');
 }
 
-/** Returns the command that removes a field below `status`. Undefined for any other field, and if a name does not fit. */
+/**
+ * Returns the command that removes a field below `status`. Undefined for any other field, and if a name does not fit.
+ */
 export function clearStatusCommand(key: Uint8Array, path: readonly string[]): string | undefined {
   const isPlain = path[0] === 'status' && path.length > 1 && path.every(name => /^[a-zA-Z]\w*$/.test(name));
   const patch = isPlain && objectCommands({ keys: [key], count: 1 }, 'patch');
-  // YAML without quotes, which every shell passes on unchanged. kubectl would take a text that begins with a brace for JSON.
+  // YAML without quotes, which every shell passes on unchanged. kubectl would take a text that begins with a brace for
+  // JSON.
   const removal = path.reduceRight((inner, name) => `{${name}: ${inner}}`, 'null').slice(1, -1);
   return patch ? `${patch} --subresource=status --type=merge --patch '${removal}'` : undefined;
 }
 
-/** Returns a command that lists the objects of a namespace, of the resources that the keys have. Undefined if a name does not fit. */
+/**
+ * Returns a command that lists the objects of a namespace, of the resources that the keys have. Undefined if a name
+ * does not fit.
+ */
 export function listCommand(keys: readonly Uint8Array[], namespace: string): string | undefined {
   const resources = new Set(keys.flatMap(key => namedByKubectl(key) ?? []).map(resourceNameOf));
   return resources.size > 0 && [...resources].every(isResourceName) && isPlainName(namespace)
@@ -67,8 +73,8 @@ export function listCommand(keys: readonly Uint8Array[], namespace: string): str
 }
 
 /**
- * Returns the command that replaces `spec.finalizers` of a namespace, which only this subresource can change. Undefined if its name does not
- * fit.
+ * Returns the command that replaces `spec.finalizers` of a namespace, which only this subresource can change. Undefined
+ * if its name does not fit.
  * @param key The key of the namespace.
  * @param finalizer The only one to set. Defaults to none, which completes a deletion.
  */
@@ -86,7 +92,10 @@ export function finalizeCommand(key: Uint8Array, finalizer?: 'kubernetes'): stri
   );
 }
 
-/** Returns the command that reserves a released volume for a new claim with the name of its former one. Undefined if its name does not fit. */
+/**
+ * Returns the command that reserves a released volume for a new claim with the name of its former one. Undefined if its
+ * name does not fit.
+ */
 export function reserveVolumeCommand(name: string): string | undefined {
   return isPlainName(name)
     ? `kubectl patch persistentvolume ${name} --type=merge --patch 'spec: {claimRef: {uid: null, resourceVersion: null}}'`

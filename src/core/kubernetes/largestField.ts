@@ -11,7 +11,10 @@ export interface LargestField {
 /** `spec.template.metadata.annotations.NAME` has five. */
 const maxDepth = 5;
 
-/** Returns the innermost field that takes more than half of an object; undefined if there is none. A list counts as one field. */
+/**
+ * Returns the innermost field that takes more than half of an object; undefined if there is none. A list counts as one
+ * field.
+ */
 export function largestField(object: JsonValue | undefined): LargestField | undefined {
   const whole = object === undefined ? 0 : writeJson(object).length;
   let found: LargestField | undefined;

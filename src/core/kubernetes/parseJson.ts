@@ -41,7 +41,8 @@ function positionIn(error: unknown): number | undefined {
 const maxUnscanned = 16 * 1024;
 
 function isTooDeep(text: string): boolean {
-  let [depth, isInString] = [0, false];
+  let depth = 0;
+  let isInString = false;
   for (let at = 0; at < text.length && depth <= maxNesting; at++) {
     const code = text.charCodeAt(at);
     if (code === backslash) {
@@ -191,7 +192,10 @@ class JsonReader {
     return this.smallNumber() ?? this.anyNumber();
   }
 
-  /** Reads the most common numbers: a few digits and nothing else. For anything else, returns undefined and reads nothing. */
+  /**
+   * Reads the most common numbers: a few digits and nothing else. For anything else, returns undefined and reads
+   * nothing.
+   */
   private smallNumber(): number | undefined {
     const end = Math.min(this.position + maxSmallDigits, this.text.length);
     let value = 0;

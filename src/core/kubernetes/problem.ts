@@ -54,7 +54,9 @@ export class ProblemError extends Error implements Problem {
   }
 }
 
-/** Returns the problem that a failed decoding carries. Any other error is not caused by the value and is thrown again. */
+/**
+ * Returns the problem that a failed decoding carries. Any other error is not caused by the value and is thrown again.
+ */
 export function problemOf(error: unknown): Problem {
   if (error instanceof ProblemError) {
     return { code: error.code, offset: error.offset };
@@ -66,7 +68,9 @@ export function problemOf(error: unknown): Problem {
   throw error;
 }
 
-/** Maximum nesting of messages, lists and objects. The deepest real objects are schemas of custom resources, well below 100. */
+/**
+ * Maximum nesting of messages, lists and objects. The deepest real objects are schemas of custom resources, well below 100.
+ */
 export const maxNesting = 200;
 
 /**

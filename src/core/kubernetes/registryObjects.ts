@@ -1,4 +1,7 @@
-/** What keys and names of resources say about objects, for everything but the tree: `registryPath.ts` loads when VS Code starts. */
+/**
+ * What keys and names of resources say about objects, for everything but the tree: `registryPath.ts` loads when VS Code
+ * starts.
+ */
 import { textFromBytes } from '../base/bytes';
 import {
   describeRegistryKey,
@@ -19,8 +22,9 @@ const knownNames = new Set(
 const openShiftPrefix = '/openshift.io';
 
 /**
- * Their resources by directory, as rows of `directory[=resource]@group`, without `.openshift.io`. Unlike those of other custom
- * resources, the directories do not contain the group (openshift-apiserver and oauth-apiserver: specialDefaultResourcePrefixes).
+ * Their resources by directory, as rows of `directory[=resource]@group`, without `.openshift.io`. Unlike those of other
+ * custom resources, the directories do not contain the group (openshift-apiserver and oauth-apiserver:
+ * specialDefaultResourcePrefixes).
  */
 const openShiftResources: ReadonlyMap<string, Pick<RegistryKey, 'resource' | 'group'>> = new Map(
   `routes@route builds@build buildconfigs@build deploymentconfigs@apps images@image imagestreams@image templates@template
@@ -35,12 +39,18 @@ const openShiftResources: ReadonlyMap<string, Pick<RegistryKey, 'resource' | 'gr
     }),
 );
 
-/** Returns the directory of a resource that an API server of OpenShift itself stores, relative to its prefix; undefined for all others. */
+/**
+ * Returns the directory of a resource that an API server of OpenShift itself stores, relative to its prefix; undefined
+ * for all others.
+ */
 export function openShiftDirectory(resource: string, group: string): string | undefined {
   return [...openShiftResources].find(([, own]) => own.resource === resource && own.group === group)?.[0];
 }
 
-/** As {@link describeRegistryKey}, with the groups of OpenShift's resources, as kubectl and an EncryptionConfiguration name them. */
+/**
+ * As {@link describeRegistryKey}, with the groups of OpenShift's resources, as kubectl and an EncryptionConfiguration
+ * name them.
+ */
 export function describeGroupedKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): RegistryKey | undefined {
   const described = describeRegistryKey(key, etcdPrefixes);
   if (described?.what !== 'other' || !textFromBytes(key)?.startsWith(`${openShiftPrefix}/`)) {
@@ -58,8 +68,8 @@ export function describeGroupedKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes):
 }
 
 /**
- * Returns true for a resource that Kubernetes has, such as `secrets` or `deployments.apps`, and for every name with the domain of a custom
- * resource. kubectl also takes other names, such as `all`, but those are not resources.
+ * Returns true for a resource that Kubernetes has, such as `secrets` or `deployments.apps`, and for every name with the
+ * domain of a custom resource. kubectl also takes other names, such as `all`, but those are not resources.
  */
 export function isResourceName(name: string): boolean {
   // A name that begins with a hyphen would be an option of kubectl.
@@ -68,9 +78,9 @@ export function isResourceName(name: string): boolean {
 }
 
 /**
- * Internal records of the API servers. Their objects have no names, or names that differ from their keys. They are never encrypted at
- * rest, whatever wildcards an EncryptionConfiguration has (k8s.io/kubernetes, pkg/controlplane/instance.go: their storage does not come
- * from the factory that adds encryption).
+ * Internal records of the API servers. Their objects have no names, or names that differ from their keys. They are
+ * never encrypted at rest, whatever wildcards an EncryptionConfiguration has (k8s.io/kubernetes,
+ * pkg/controlplane/instance.go: their storage does not come from the factory that adds encryption).
  */
 export const internalRecords: ReadonlySet<string> = new Set([
   'masterleases',
@@ -127,7 +137,9 @@ export function placeOfStoredKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): S
     if (mayBeginObject(parts[index] as string)) {
       const prefix = parts.slice(0, index).join('/');
       const described = describeRegistryKey(key, [prefix]);
-      found.push(...(described && isWholeObject(described) ? [{ prefix, described }] : []));
+      if (described && isWholeObject(described)) {
+        found.push({ prefix, described });
+      }
     }
   }
   return found.find(({ described }) => described.what !== 'customResource') ?? found[0];
@@ -155,8 +167,8 @@ function isWholeObject({ resource, name, what }: RegistryKey): boolean {
 export type ObjectKey = RegistryKey & { readonly name: string };
 
 /**
- * Returns the object that an API server keeps at exactly this key. Undefined for directories, and for keys that only resemble those of an
- * object: with a slash at the end, or a built-in resource outside of its own directory.
+ * Returns the object that an API server keeps at exactly this key. Undefined for directories, and for keys that only
+ * resemble those of an object: with a slash at the end, or a built-in resource outside of its own directory.
  */
 export function objectOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): ObjectKey | undefined {
   const described = describeGroupedKey(key, etcdPrefixes);
@@ -172,7 +184,10 @@ export function objectOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Object
 
 const slash = 0x2f;
 
-/** Returns true for objects that come and go without anybody deleting them: Events expire, and Leases are renewed by their holders. */
+/**
+ * Returns true for objects that come and go without anybody deleting them: Events expire, and Leases are renewed by
+ * their holders.
+ */
 export function isShortLived(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
   const what = describeRegistryKey(key, etcdPrefixes)?.what;
   return what === 'event' || what === 'lease';

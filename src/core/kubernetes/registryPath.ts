@@ -46,14 +46,16 @@ export const registryPrefixes: readonly string[] = ['/registry', '/kubernetes.io
 export interface Registries {
   /** Prefixes without a trailing slash. */
   readonly found: readonly string[];
-  /** False if the search ended early, so that there can be more. Then nothing can be said about all objects of a store. */
+  /**
+   * False if the search ended early, so that there can be more. Then nothing can be said about all objects of a store.
+   */
   readonly isComplete: boolean;
 }
 
 /**
- * The prefixes below which the API servers of one store keep their objects (`--etcd-prefix`), without trailing slashes. They decide what a
- * key means, so pass those of the store that it is from: `reader.etcdPrefixes`. Undefined stands for {@link registryPrefixes}. In a list, the
- * first prefix that matches counts.
+ * The prefixes below which the API servers of one store keep their objects (`--etcd-prefix`), without trailing slashes.
+ * They decide what a key means, so pass those of the store that it is from: `reader.etcdPrefixes`. Undefined stands for
+ * {@link registryPrefixes}. In a list, the first prefix that matches counts.
  */
 export type EtcdPrefixes = ReadonlySet<string> | readonly string[] | undefined;
 
@@ -74,7 +76,9 @@ export function addEtcdPrefixes(
   }
 }
 
-/** Returns the prefix below which a key or a directory is, without a trailing slash; undefined outside of Kubernetes. */
+/**
+ * Returns the prefix below which a key or a directory is, without a trailing slash; undefined outside of Kubernetes.
+ */
 export function registryOfKey(key: Uint8Array | string, etcdPrefixes: EtcdPrefixes): string | undefined {
   const text = typeof key === 'string' ? key : (textFromBytes(key) ?? '');
   const prefixes = etcdPrefixes ?? registryPrefixes;

@@ -1,7 +1,10 @@
 import { latin1FromBytes } from '../base/bytes';
 import { type EtcdPrefixes, knownResources, registryPrefixes } from './registryPath';
 
-/** Returns the directories that Kubernetes usually has directly below a prefix, each with its slash: hints for `listLevel`. */
+/**
+ * Returns the directories that Kubernetes usually has directly below a prefix, each with its slash: hints for
+ * `listLevel`.
+ */
 export function usualDirectories(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): readonly string[] {
   const path = latin1FromBytes(prefix);
   if (path === '/') {

@@ -26,16 +26,18 @@ const minTextBytes = 16;
 const textRun = 32;
 
 /**
- * A part of a key name between two colons is told from ciphertext by its characters: a digit counts as 5, any other as 2, roughly the
- * bits that each of them proves. A ciphertext begins with such a part and a colon in about one of 30,000 values.
+ * A part of a key name between two colons is told from ciphertext by its characters: a digit counts as 5, any other as
+ * 2, roughly the bits that each of them proves. A ciphertext begins with such a part and a colon in about one of 30,000
+ * values.
  */
 const minNamePart = 8;
-const [digitWeight, otherWeight] = [5, 2];
+const digitWeight = 5;
+const otherWeight = 2;
 
 /**
- * Returns the offset of the colon after the key name that begins at `start`, or -1. Names can contain colons: k3s and RKE2 name their
- * keys by the time of the rotation, such as `aescbckey-2026-12-22T07:10:00Z`. So a name also includes what follows its first colon, if
- * that is not ciphertext.
+ * Returns the offset of the colon after the key name that begins at `start`, or -1. Names can contain colons: k3s and
+ * RKE2 name their keys by the time of the rotation, such as `aescbckey-2026-12-22T07:10:00Z`. So a name also includes
+ * what follows its first colon, if that is not ciphertext.
  */
 export function keyNameEnd(bytes: Uint8Array, start: number, end: number): number {
   let last = colonAfter(bytes, start, end);
@@ -55,7 +57,9 @@ export function keyNameEnd(bytes: Uint8Array, start: number, end: number): numbe
   return last;
 }
 
-/** Returns true for letters, digits and `+-./:@_`. Text without encryption has other characters before its second colon. */
+/**
+ * Returns true for letters, digits and `+-./:@_`. Text without encryption has other characters before its second colon.
+ */
 function isOfName(byte: number): boolean {
   const letter = byte | 0x20;
   return (
@@ -63,7 +67,9 @@ function isOfName(byte: number): boolean {
   );
 }
 
-/** Returns the offset of the first colon, or -1. Names are short, so this is faster than a call of a built-in search. */
+/**
+ * Returns the offset of the first colon, or -1. Names are short, so this is faster than a call of a built-in search.
+ */
 export function colonAfter(bytes: Uint8Array, start: number, end: number): number {
   for (let at = start; at < end; at++) {
     if (bytes[at] === colon) {
@@ -125,7 +131,10 @@ function readContentRange(reader: WireReader): readonly [number, number] | undef
   }
 }
 
-/** Returns true for text such as base64 from a provider that Kubernetes does not have: only that provider can tell what it means. */
+/**
+ * Returns true for text such as base64 from a provider that Kubernetes does not have: only that provider can tell what
+ * it means.
+ */
 function isForeignText(bytes: Uint8Array, names: number, from: number, to: number): boolean {
   let at = from;
   while (at < to && (isOfName(bytes[at] as number) || bytes[at] === equalsSign)) {
@@ -144,7 +153,9 @@ function isTextAtEnd(bytes: Uint8Array, from: number, to: number): boolean {
   return length < minBytes ? length >= minTextBytes && high === 0 : high <= (length - minBytes) / 5;
 }
 
-/** Reads backwards from the end of each possible run, so that it reads only about one in twenty bytes of a ciphertext. */
+/**
+ * Reads backwards from the end of each possible run, so that it reads only about one in twenty bytes of a ciphertext.
+ */
 function hasTextRun(bytes: Uint8Array, from: number, to: number): boolean {
   let start = from;
   while (start + textRun <= to) {
@@ -164,7 +175,10 @@ function isText(byte: number): boolean {
   return (byte >= 0x20 && byte < 0x7f) || byte === 0x0a || byte === 0x09;
 }
 
-/** Returns true if `prefix` is at `start`. Creates no view of the bytes, because it is called for a large number of values. */
+/**
+ * Returns true if `prefix` is at `start`. Creates no view of the bytes, because it is called for a large number of
+ * values.
+ */
 export function hasAt(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
   if (end - start < prefix.length) {
     return false;

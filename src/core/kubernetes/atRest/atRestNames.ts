@@ -45,7 +45,8 @@ export function isEncryptedAtRest(value: Uint8Array): boolean {
 /**
  * Returns the names in front of an encrypted value's body; undefined if the value is not encrypted.
  *
- * @param knownNames key names to match first. A name can contain colons, and only the configuration proves where it ends. If none
+ * @param knownNames key names to match first. A name can contain colons, and only the configuration proves where it
+ * ends. If none
  *   matches, see {@link keyNameEnd}.
  */
 export function readAtRestNames(value: Uint8Array, knownNames: readonly Uint8Array[] = []): NamePlaces | undefined {

@@ -1,6 +1,6 @@
 /**
- * Finds the user of a write in the audit logs of API servers. Source of the format: k8s.io/apiserver, pkg/apis/audit/v1/types.go. Bodies
- * can hold Secrets, so nothing of them is kept but the resource version.
+ * Finds the user of a write in the audit logs of API servers. Source of the format: k8s.io/apiserver,
+ * pkg/apis/audit/v1/types.go. Bodies can hold Secrets, so nothing of them is kept but the resource version.
  */
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
@@ -98,7 +98,9 @@ export class AuditLog {
         for (const line of lines.filter(each => each.includes(auditMark))) {
           const entry = canBeWrite(line) ? entryOf(line.toString()) : undefined;
           isAuditLog ||= line.includes('"auditID"');
-          entries.push(...(entry && isWanted(entry) ? [entry] : []));
+          if (entry && isWanted(entry)) {
+            entries.push(entry);
+          }
         }
         if (entries.length > maxEntries) {
           entries.splice(0, maxEntries / 4);
@@ -137,8 +139,11 @@ async function* readLines(
       let start = 0;
       for (let end = bytes.indexOf(10); end >= 0; start = end + 1, end = bytes.indexOf(10, start)) {
         const last = bytes.subarray(start, end);
-        lines.push(...(size > maxLine ? [] : [size > 0 ? Buffer.concat([...parts, last]) : last]));
-        [parts, size] = [[], 0];
+        if (!(size > maxLine)) {
+          lines.push(size > 0 ? Buffer.concat([...parts, last]) : last);
+        }
+        parts = [];
+        size = 0;
       }
       size += bytes.length - start;
       parts.push(Buffer.from(bytes.subarray(start)));
@@ -179,7 +184,8 @@ function entryOf(line: string): AuditEntry | undefined {
     'name',
   ].map(field => text('objectRef', field));
   const query = new URLSearchParams(textAt(event, 'requestURI')?.split('?')[1]);
-  const [from, to] = [timeAt(event, 'requestReceivedTimestamp'), timeAt(event, 'stageTimestamp')];
+  const from = timeAt(event, 'requestReceivedTimestamp');
+  const to = timeAt(event, 'stageTimestamp');
   const code = numberAt(event, 'responseStatus', 'code') ?? 0;
   // An apply can create an object.
   const verb = code === httpStatus.created ? 'created' : actions.get(text('verb'));
@@ -198,7 +204,8 @@ function entryOf(line: string): AuditEntry | undefined {
   if (isUnchanged || !verb || !action || !isStored || !isDone || from === undefined || to === undefined) {
     return undefined;
   }
-  const [own, impersonated] = [text('user', 'username'), text('impersonatedUser', 'username')];
+  const own = text('user', 'username');
+  const impersonated = text('impersonatedUser', 'username');
   return {
     ...{ action, group, resource, subresource, name, from, to, isTimedOut },
     // The entry of a namespace has its own name there.
@@ -251,7 +258,9 @@ export function idsOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): readonly 
   return resource && name ? [name, ''].map(each => idOfEntry({ group, resource, namespace, name: each })) : [];
 }
 
-/** Milliseconds by which the time of a write can be outside of its request: Leases have the clocks of other machines. */
+/**
+ * Milliseconds by which the time of a write can be outside of its request: Leases have the clocks of other machines.
+ */
 const tolerance = 1000;
 const maxNames = 3;
 
@@ -311,7 +320,8 @@ function preferNamed(entries: readonly AuditEntry[]): readonly AuditEntry[] {
 
 /** Returns the one among the timely requests that began the deletion of an object, or none. */
 function findDeletion(own: readonly AuditEntry[], timely: readonly AuditEntry[], to: number): readonly AuditEntry[] {
-  // Without a time, the deletion is the last one. A garbage collector or a kubelet only finishes what the first request has begun.
+  // Without a time, the deletion is the last one. A garbage collector or a kubelet only finishes what the first request
+  // has begun.
   const created = own.findLast(entry => entry.name !== '' && entry.action === 'created' && entry.from <= to)?.from ?? 0;
   const request = timely.find(entry => entry.name !== '' && entry.from >= created);
   const ofCollection = timely.findLast(entry => entry.name === '' && entry.from <= (request?.from ?? entry.from));

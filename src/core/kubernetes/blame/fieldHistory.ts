@@ -30,8 +30,8 @@ export interface FieldHistory<State> {
 }
 
 /**
- * Returns the values that a field had, up to the first state that cannot be read; undefined if the newest state has no such field. Only
- * `first` of each period can contain secrets.
+ * Returns the values that a field had, up to the first state that cannot be read; undefined if the newest state has no
+ * such field. Only `first` of each period can contain secrets.
  * @param states Newest first.
  * @param path The path in the newest state.
  */
@@ -100,14 +100,17 @@ export function namedParts(concealed: JsonValue | undefined, path: FieldPath): r
   });
 }
 
-/** Returns the path in the stored value for a field of a document, which can have unsaved changes; undefined if it is not stored. */
+/**
+ * Returns the path in the stored value for a field of a document, which can have unsaved changes; undefined if it is
+ * not stored.
+ */
 export function storedPathOf({ fields }: ObjectState, text: JsonValue, path: FieldPath): FieldPath | undefined {
   return fields === undefined ? undefined : samePathIn(fields, text, path);
 }
 
 /**
- * Returns true if a field of a document still has its stored value. Objects and lists with content count as unchanged, because their fields
- * are compared separately.
+ * Returns true if a field of a document still has its stored value. Objects and lists with content count as unchanged,
+ * because their fields are compared separately.
  */
 export function isCurrentField(inText: JsonValue | undefined, stored: JsonValue | undefined): boolean {
   return inText !== undefined && stored !== undefined && (isLeaf(inText) ? equalJson(inText, stored) : !isLeaf(stored));

@@ -18,7 +18,9 @@ export interface FieldLine {
   readonly isInFlow: boolean;
 }
 
-/** Returns the field that begins in each line, counted from 0. For the line of a list element, that is its first field. */
+/**
+ * Returns the field that begins in each line, counted from 0. For the line of a list element, that is its first field.
+ */
 export function fieldLines(text: string, root: TextNode): ReadonlyMap<number, FieldLine> {
   const breaks = Array.from(text.matchAll(/\r\n?|\n/g), ({ index }) => index);
   const lineOf = (offset: number) => firstNotBefore(index => (breaks[index] ?? 0) < offset, breaks.length);

@@ -1,7 +1,7 @@
 /**
- * Finds the managers of a field in `metadata.managedFields`. In the format FieldsV1 (apimachinery, metav1.FieldsV1), a field is `f:<name>`,
- * and a list element is `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`. `.` means the enclosing field itself. A member
- * without children is owned with all its content.
+ * Finds the managers of a field in `metadata.managedFields`. In the format FieldsV1 (apimachinery, metav1.FieldsV1), a
+ * field is `f:<name>`, and a list element is `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`. `.` means
+ * the enclosing field itself. A member without children is owned with all its content.
  */
 
 import { getOrCreate } from '../../base/collections';
@@ -10,18 +10,23 @@ import { childOf, type FieldPath, isJsonObject, type JsonObject, type JsonValue,
 
 export interface FieldOwner {
   readonly manager: FieldManager;
-  /** When the manager last changed ANY of its fields, in milliseconds since 1970. This field was set then or earlier. */
+  /**
+   * When the manager last changed ANY of its fields, in milliseconds since 1970. This field was set then or earlier.
+   */
   readonly time?: number | undefined;
   /**
-   * True if the manager owns an object around the field, without any of its fields. Either the object is atomic, such as a selector, or it was
-   * empty and an admission plugin filled it. Only the schema knows which.
+   * True if the manager owns an object around the field, without any of its fields. Either the object is atomic, such
+   * as a selector, or it was empty and an admission plugin filled it. Only the schema knows which.
    */
   readonly isLikely: boolean;
 }
 
 const knownEntries = new WeakMap<JsonObject, readonly FieldsEntry[]>();
 
-/** Returns the managers of a field: several if they applied the same value, none if the API server set it or does not track it. */
+/**
+ * Returns the managers of a field: several if they applied the same value, none if the API server set it or does not
+ * track it.
+ */
 export function fieldOwners(object: JsonValue | undefined, path: FieldPath): readonly FieldOwner[] {
   if (!isJsonObject(object) || path.length === 0) {
     return [];

@@ -25,16 +25,18 @@ export function* leafPaths(value: JsonValue, path: FieldPath = []): Generator<Fi
 }
 
 /**
- * Returns the path of the same field in a different version of a value, in which list elements can have moved; undefined if that version
- * lacks the field.
+ * Returns the path of the same field in a different version of a value, in which list elements can have moved;
+ * undefined if that version lacks the field.
  */
 export function samePathIn(other: JsonValue, value: JsonValue, path: FieldPath): FieldPath | undefined {
   const found: (string | number)[] = [];
-  let [here, there]: (JsonValue | undefined)[] = [value, other];
+  let here: JsonValue | undefined = value;
+  let there: JsonValue | undefined = other;
   for (const part of path) {
-    const match =
+    const match: string | number | undefined =
       typeof part === 'number' && Array.isArray(here) && Array.isArray(there) ? matchesOf(there, here)[part] : part;
-    [here, there] = [childOf(here, part), match === undefined ? undefined : childOf(there, match)];
+    here = childOf(here, part);
+    there = match === undefined ? undefined : childOf(there, match);
     if (match === undefined || there === undefined) {
       return undefined;
     }

@@ -10,8 +10,8 @@ import { concealValue } from '../secrets/concealValue';
 export interface ObjectState {
   readonly decoded: DecodedValue | undefined;
   /**
-   * The object without managedFields, which change with every write. Undefined unless the value is an object or a list, and was read
-   * completely.
+   * The object without managedFields, which change with every write. Undefined unless the value is an object or a list,
+   * and was read completely.
    */
   readonly fields: JsonValue | undefined;
   /** Returns the same fields with each secret replaced; undefined if even their names are secret. */
@@ -78,6 +78,7 @@ export function recordedWrite(
   if (origin?.kind !== 'writer' || (!before && isJsonObject(object) && fieldsEntries(object).length > 1)) {
     return undefined;
   }
-  // A time that goes backwards means that old bytes were written again, as by Undo or a restore. Their entries describe earlier writes.
+  // A time that goes backwards means that old bytes were written again, as by Undo or a restore. Their entries describe
+  // earlier writes.
   return (origin.time ?? Number.POSITIVE_INFINITY) < (before?.lastRecorded?.time ?? 0) ? undefined : origin;
 }

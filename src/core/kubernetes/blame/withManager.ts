@@ -1,7 +1,9 @@
 /**
- * Records a direct edit in `metadata.managedFields`, as the API server records an update (structured-merge-diff v6, merge/update.go): the
- * fields that it sets move to its entry, and those that it removes lose their managers. For the format, see `fieldOwners.ts`.
+ * Records a direct edit in `metadata.managedFields`, as the API server records an update (structured-merge-diff v6,
+ * merge/update.go): the fields that it sets move to its entry, and those that it removes lose their managers. For the
+ * format, see `fieldOwners.ts`.
  */
+import { presentItems } from '../../base/collections';
 import {
   childOf,
   equalJson,
@@ -19,7 +21,10 @@ const ownManager = 'etcdscope';
 /** The API server tracks none of these (managedfields/internal/stripmeta.go). */
 const untracked =
   /^(apiVersion|kind|metadata\.(name|namespace|uid|resourceVersion|generation|creationTimestamp|selfLink|managedFields))$/;
-/** The keys of the lists in a Pod that are often added. The keys of any other list are known only if a manager owns one of its elements. */
+/**
+ * The keys of the lists in a Pod that are often added. The keys of any other list are known only if a manager owns one
+ * of its elements.
+ */
 const podListKeys = new Map<string, readonly string[]>([
   ...['containers', 'initContainers', 'env', 'volumes', 'imagePullSecrets'].map(name => [name, ['name']] as const),
   ['volumeMounts', ['mountPath']],
@@ -35,7 +40,8 @@ export function kubernetesTime(): string {
 }
 
 /**
- * Returns the edited object with an Update entry `etcdscope`, or the object itself if it has no entries or nothing has changed.
+ * Returns the edited object with an Update entry `etcdscope`, or the object itself if it has no entries or nothing has
+ * changed.
  * @param time RFC 3339 in UTC, with whole seconds.
  */
 export function withManager(before: JsonObject, after: JsonObject, time: string): JsonObject {
@@ -67,7 +73,7 @@ export function withManager(before: JsonObject, after: JsonObject, time: string)
     fieldsType: 'FieldsV1',
     fieldsV1,
   };
-  const managedFields = [...others, ...(set ? [own] : [])];
+  const managedFields = presentItems([...others, set && own]);
   return { ...after, metadata: { ...objectAt(after, 'metadata'), managedFields } };
 }
 
@@ -85,7 +91,8 @@ function moveFields(
   const [old, current] = [before, after].map(value => membersOf(value, sets, path));
   const taken: Fields = {};
   for (const name of new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])])) {
-    const [from, to] = [old?.get(name), current?.get(name)];
+    const from = old?.get(name);
+    const to = current?.get(name);
     const place = name.startsWith('f:') ? `${path}${path && '.'}${name.slice(2)}` : path;
     if (equalJson(from, to) || untracked.test(place)) {
       continue;

@@ -1,9 +1,9 @@
 /**
- * The defaults of Kubernetes' API for fields that a new object does not have. An API server also applies them when it reads an
- * object from etcd, so a field that is missing here has the same effect. They are written so that what etcd stores, and what the
- * editor shows after the save, is what the API server would have stored.
- * Source: the functions SetDefaults_* in k8s.io/kubernetes, pkg/apis. Those that depend on other objects or on feature gates are
- * omitted.
+ * The defaults of Kubernetes' API for fields that a new object does not have. An API server also applies them when it
+ * reads an object from etcd, so a field that is missing here has the same effect. They are written so that what etcd
+ * stores, and what the editor shows after the save, is what the API server would have stored.
+ * Source: the functions SetDefaults_* in k8s.io/kubernetes, pkg/apis. Those that depend on other objects or on feature
+ * gates are omitted.
  */
 import { fieldsByName } from '../encode/readObject';
 import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
@@ -117,7 +117,10 @@ const defaultsOfMessages: Readonly<Record<string, Defaults>> = {
 
 const groupsWithSameDefaults = /^(admissionregistration|discovery|networking|rbac|resource|scheduling|storage)\.v\w+/;
 
-/** Returns an object with the defaults of its message, and of all messages in it. Never changes a field that the object has. */
+/**
+ * Returns an object with the defaults of its message, and of all messages in it. Never changes a field that the object
+ * has.
+ */
 export function withDefaults(type: MessageType, object: JsonObject): JsonObject {
   const fields = fieldsByName(type);
   const given =

@@ -1,7 +1,8 @@
 /**
- * Completes a new object as the API server does when it creates one. Without a uid, the API server serves an object but answers
- * NotFound to every PATCH, and controllers cannot own anything in its name.
- * Source: k8s.io/apiserver, pkg/registry/rest/create.go, and the functions PrepareForCreate in k8s.io/kubernetes, pkg/registry.
+ * Completes a new object as the API server does when it creates one. Without a uid, the API server serves an object but
+ * answers NotFound to every PATCH, and controllers cannot own anything in its name.
+ * Source: k8s.io/apiserver, pkg/registry/rest/create.go, and the functions PrepareForCreate in k8s.io/kubernetes,
+ * pkg/registry.
  */
 import type { ObjectPlace } from '../encode/checkIdentity';
 import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
@@ -20,10 +21,11 @@ interface CreatedObject extends Creation {
 }
 
 /**
- * Returns the object as the API server would store it. An object with a uid was created before, for example if the text is a copy
- * from a backup: it only gets the name and namespace of its key.
+ * Returns the object as the API server would store it. An object with a uid was created before, for example if the text
+ * is a copy from a backup: it only gets the name and namespace of its key.
  *
- * @param type undefined for kinds that are stored as JSON, such as custom resources. Their defaults are applied when they are read.
+ * @param type undefined for kinds that are stored as JSON, such as custom resources. Their defaults are applied when
+ * they are read.
  */
 export function completeObject(
   object: JsonObject,
@@ -51,7 +53,9 @@ function placeFields({ name, namespace }: ObjectPlace): JsonObject {
   return { ...(name !== undefined && { name }), ...(namespace !== undefined && { namespace }) };
 }
 
-/** Adds fields to an object and to the objects in it. Of two other values, that of the object stays; lists are joined. */
+/**
+ * Adds fields to an object and to the objects in it. Of two other values, that of the object stays; lists are joined.
+ */
 function merged(object: JsonObject, added: JsonObject): JsonObject {
   const result: Record<string, JsonValue> = { ...object };
   for (const [name, value] of Object.entries(added)) {
@@ -120,8 +124,8 @@ const fieldsOfCreation: Readonly<Record<string, FieldsOfCreation>> = {
 };
 
 /**
- * The selector of a Job is its uid, unless it has `manualSelector`. Without a selector, its controller does not find the Pods that it
- * has created, and creates more.
+ * The selector of a Job is its uid, unless it has `manualSelector`. Without a selector, its controller does not find
+ * the Pods that it has created, and creates more.
  */
 function fieldsOfJob(object: JsonObject, { uid, name }: CreatedObject): JsonObject {
   const { completions, parallelism, backoffLimitPerIndex, podFailurePolicy, manualSelector } = objectAt(object, 'spec');
@@ -140,7 +144,9 @@ function fieldsOfJob(object: JsonObject, { uid, name }: CreatedObject): JsonObje
   return { metadata: { generation: 1 }, spec: { ...defaults, ...(manualSelector !== true && selection) } };
 }
 
-/** Custom resources have a generation, and their definitions a list of the versions in which their objects are stored. */
+/**
+ * Custom resources have a generation, and their definitions a list of the versions in which their objects are stored.
+ */
 function fieldsOfJson(object: JsonObject): JsonObject {
   const { apiVersion, kind } = object;
   if (String(apiVersion).startsWith('apiregistration.k8s.io/')) {

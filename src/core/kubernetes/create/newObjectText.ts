@@ -13,10 +13,11 @@ import { findKind } from '../schema/schema';
 import { findTemplate } from './objectTemplates';
 
 /**
- * Returns the text with which a new object at a key begins: the smallest one that an API server accepts. Undefined for keys of other
- * values, and for kinds that only API servers and controllers create.
+ * Returns the text with which a new object at a key begins: the smallest one that an API server accepts. Undefined for
+ * keys of other values, and for kinds that only API servers and controllers create.
  *
- * @param type the type of the other objects of this resource, if there are any, or of those in the definition of a custom resource.
+ * @param type the type of the other objects of this resource, if there are any, or of those in the definition of a
+ * custom resource.
  */
 export function newObjectText(
   key: Uint8Array,
@@ -46,8 +47,8 @@ export function newObjectText(
 }
 
 /**
- * Returns the type in which the API server stores the objects of a custom resource, according to its definition. Undefined for any
- * other value.
+ * Returns the type in which the API server stores the objects of a custom resource, according to its definition.
+ * Undefined for any other value.
  */
 export function definedType({ object }: Pick<DecodedValue, 'object'>): TypeMeta | undefined {
   const spec = objectAt(currentDefinition(objectAt(object)), 'spec');

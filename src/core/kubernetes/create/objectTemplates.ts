@@ -1,15 +1,16 @@
 /**
  * The smallest object of each kind that an API server accepts, as a start for a new one.
  *
- * Source: kube-apiserver 1.36 refused each of them without any one of these fields (test/fixtures/validation). Exceptions: a Service is
- * headless, because only an API server can allocate an address, and a policy validates something.
+ * Source: kube-apiserver 1.36 refused each of them without any one of these fields (test/fixtures/validation).
+ * Exceptions: a Service is headless, because only an API server can allocate an address, and a policy validates
+ * something.
  */
 import type { JsonObject } from '../json';
 
 interface ObjectTemplate {
   /**
-   * The oldest version that the current releases store or read. An object in a version that is too new for an API server makes all its
-   * list requests for the resource fail.
+   * The oldest version that the current releases store or read. An object in a version that is too new for an API
+   * server makes all its list requests for the resource fail.
    */
   readonly apiVersion: string;
   /** The fields besides apiVersion, kind and metadata. */

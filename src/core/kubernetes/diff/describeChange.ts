@@ -11,7 +11,10 @@ import { compareObjects, type FieldChanges } from './fieldChanges';
 import { changedLines, hasLines, withoutLastBreaks } from './lineChanges';
 import { managerOf, type WriteOrigin, writeOrigin } from './writeOrigin';
 
-/** A key's value before and after a write. `before` is absent if the write created the key, `after` if it deleted the key. */
+/**
+ * A key's value before and after a write. `before` is absent if the write created the key, `after` if it deleted the
+ * key.
+ */
 export interface ChangedValue {
   readonly key: Uint8Array;
   readonly before?: Uint8Array;
@@ -51,7 +54,9 @@ export interface DescribeOptions {
   readonly max?: number;
   /** Shows only which fields changed, without any values. Used for values that were encrypted. */
   readonly hidesValues?: boolean;
-  /** Sets `FieldChange.manager`. Used between two states that are many writes apart, where the last writer says nothing. */
+  /**
+   * Sets `FieldChange.manager`. Used between two states that are many writes apart, where the last writer says nothing.
+   */
   readonly namesManagers?: boolean;
   /** Adds the value of a new key, if it is a short text. */
   readonly showsNewText?: boolean;
@@ -83,8 +88,8 @@ export function describeChange(
 }
 
 /**
- * Describes a change whose values were encrypted at rest. Only the names of the changed fields are included, because the
- * user considers these objects worth encrypting.
+ * Describes a change whose values were encrypted at rest. Only the names of the changed fields are included, because
+ * the user considers these objects worth encrypting.
  * @param stored The change of the stored bytes, from {@link describeChange}.
  * @param value The decrypted values; those that cannot be decrypted as they are stored.
  */
@@ -146,7 +151,8 @@ function changeOf(
     registryKey?.what === 'secret' ||
     isSecretObject(decoded.before ?? {}) ||
     isSecretObject(decoded.after ?? {});
-  // Even the names of its fields can be secret. The registry's keys only name objects, such as a Pod called "token-7d9f".
+  // Even the names of its fields can be secret. The registry's keys only name objects, such as a Pod called
+  // "token-7d9f".
   if ([before, after].some(value => isSecretByName(key, etcdPrefixes, value))) {
     return { what: 'bytes' };
   }

@@ -54,8 +54,8 @@ const maxDepth = 24;
 /** Maximum number of list elements that are matched by identity. Longer lists are compared by index. */
 const maxMatched = 400;
 /**
- * Maximum number of lists around a list whose elements are matched by identity, which reads all of them again. Elements of
- * deeper lists, such as the values of a selector, are compared by index.
+ * Maximum number of lists around a list whose elements are matched by identity, which reads all of them again. Elements
+ * of deeper lists, such as the values of a selector, are compared by index.
  */
 const maxListsAround = 1;
 
@@ -80,7 +80,8 @@ interface Walk {
 
 /**
  * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so an
- * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes with everything else.
+ * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes
+ * with everything else.
  */
 export function compareObjects({ before, after, isSecret, hidesAll = false, max }: ComparedObjects): ComparedFields {
   const walk: Walk = {
@@ -183,7 +184,8 @@ function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], a
   if (rankOf(path) === 0 && matched.some((match, at) => match < (matched[at - 1] ?? 0))) {
     collect(walk, path, () => ({ what: 'changed' }));
   }
-  const [wasSecret, isSecret] = [secretElements(before, walk.program), secretElements(after, walk.program)];
+  const wasSecret = secretElements(before, walk.program);
+  const isSecret = secretElements(after, walk.program);
   const isHidden = walk.hidesAll || hidesValues(path, [before], walk.secretDepth);
   const nameOf = (element: JsonValue, index: number) => (isHidden ? index : nameOfElement(element, index));
   for (const [index, element] of before.entries()) {

@@ -8,7 +8,10 @@ export function isCompanion(path: string): boolean {
   );
 }
 
-/** Returns true if a change only sets the annotation with which `kubectl rollout restart` replaces the Pods of a workload. */
+/**
+ * Returns true if a change only sets the annotation with which `kubectl rollout restart` replaces the Pods of a
+ * workload.
+ */
 export function isRestart(fields: readonly FieldChange[]): boolean {
   const own = fields.filter(({ path }) => !isCompanion(path));
   return (

@@ -1,4 +1,7 @@
-/** Compares a value with the one that it replaces and with its neighbors. They are all that is known of the program that reads it. */
+/**
+ * Compares a value with the one that it replaces and with its neighbors. They are all that is known of the program that
+ * reads it.
+ */
 
 import type { DecodedValue } from '../decodedValue';
 import { type FieldPath, isJsonObject, type JsonValue } from '../json';
@@ -56,7 +59,8 @@ export function formatChanges(
   if (isLineWithEnd(edited) && isUsual(({ format, text = '' }) => format === 'text' && /^[^\r\n]+$/.test(text))) {
     return [{ code: 'lineEnd' }];
   }
-  const [from, to] = [scalarTypeOf(stored), scalarTypeOf(edited)];
+  const from = scalarTypeOf(stored);
+  const to = scalarTypeOf(edited);
   return from !== 'string' && from !== to ? [{ code: 'scalarType', path: [], from, to }] : [];
 }
 
@@ -94,7 +98,10 @@ function typeChanges(
   return changes.slice(0, maxChanges);
 }
 
-/** Returns the types of each field, each with its first place. The items of an array are one field, and `null` has no type. */
+/**
+ * Returns the types of each field, each with its first place. The items of an array are one field, and `null` has no
+ * type.
+ */
 function typesIn(decoded: DecodedValue | undefined): ReadonlyMap<string, ReadonlyMap<JsonType, FieldPath>> {
   const fields = new Map<string, Map<JsonType, FieldPath>>();
   let left = maxFields;

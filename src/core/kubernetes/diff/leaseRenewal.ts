@@ -7,7 +7,10 @@ import { WireReader, wireType } from '../protobuf/wireReader';
 /** The fields by number whose changes do not count, below each field of an object. */
 type Ignored = Readonly<Record<number, readonly number[]>>;
 
-/** `generation` and `managedFields`, which change with every write (k8s.io/apimachinery, meta/v1/generated.proto, ObjectMeta). */
+/**
+ * `generation` and `managedFields`, which change with every write (k8s.io/apimachinery, meta/v1/generated.proto,
+ * ObjectMeta).
+ */
 const bookkeeping = [7, 17];
 
 const ignoredOf = new Map<string, Ignored>([
@@ -18,12 +21,13 @@ const ignoredOf = new Map<string, Ignored>([
 ]);
 
 /**
- * Returns true if a write only extends a Lease, as each node and each controller does every few seconds. Any other change, such as
- * of its holder or duration, is none. False for values that are no Leases in protobuf.
+ * Returns true if a write only extends a Lease, as each node and each controller does every few seconds. Any other
+ * change, such as of its holder or duration, is none. False for values that are no Leases in protobuf.
  */
 export function isLeaseRenewal(before: Uint8Array, after: Uint8Array): boolean {
   try {
-    const [earlier, later] = [lastingPart(before), lastingPart(after)];
+    const earlier = lastingPart(before);
+    const later = lastingPart(after);
     return earlier !== undefined && later !== undefined && equalBytes(earlier, later);
   } catch (error) {
     if (error instanceof ProblemError) {

@@ -16,8 +16,9 @@ export interface FieldChange {
 }
 
 /**
- * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts for
- * which it is not enough are compared line by line. All texts of an object share it, because there can be thousands.
+ * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts
+ * for which it is not enough are compared line by line. All texts of an object share it, because there can be
+ * thousands.
  */
 export interface MatchingBudget {
   pairs: number;
@@ -40,8 +41,8 @@ export function hasLines(text: string): boolean {
 }
 
 /**
- * Returns the lines that differ between two texts, each as a function that describes it. If a text names a secret, their
- * content is omitted.
+ * Returns the lines that differ between two texts, each as a function that describes it. If a text names a secret,
+ * their content is omitted.
  */
 export function changedLines(
   before: string,
@@ -88,7 +89,8 @@ function compareLines(before: string, after: string, budget: MatchingBudget): re
   while (last < Math.min(old.length, fresh.length) - first && old.at(-1 - last) === fresh.at(-1 - last)) {
     last++;
   }
-  const [changedOld, changedFresh] = [old.slice(first, old.length - last), fresh.slice(first, fresh.length - last)];
+  const changedOld = old.slice(first, old.length - last);
+  const changedFresh = fresh.slice(first, fresh.length - last);
   return changesBetween(changedOld, changedFresh, unchangedLines(changedOld, changedFresh, budget), first + 1);
 }
 
@@ -103,7 +105,8 @@ function changesBetween(
   start: number,
 ): readonly LineChange[] {
   const changes: LineChange[] = [];
-  let [from, to] = [0, 0];
+  let from = 0;
+  let to = 0;
   for (const [oldEnd, freshEnd] of [...unchanged, [old.length, fresh.length] as const]) {
     while (from < oldEnd || to < freshEnd) {
       const before = from < oldEnd ? old[from++] : undefined;
@@ -131,7 +134,8 @@ function unchangedLines(
   }
   budget.pairs -= pairsOfLines;
   const pairs: [number, number][] = [];
-  let [oldIndex, freshIndex] = [0, 0];
+  let oldIndex = 0;
+  let freshIndex = 0;
   for (const { added, removed, count } of diffArrays([...old], [...fresh])) {
     if (added) {
       freshIndex += count;

@@ -92,7 +92,9 @@ function merge(conflicts: Conflict[], place: Place, before: Value, mine: Value, 
 
 const mapsOfEntries: ReadonlySet<unknown> = new Set(['labels', 'annotations', 'data', 'binaryData']);
 
-/** Such a map disappears with its last entry, so its absence does not contradict an entry that the other side has added. */
+/**
+ * Such a map disappears with its last entry, so its absence does not contradict an entry that the other side has added.
+ */
 function isMapOfEntries(path: ChangePath): boolean {
   return mapsOfEntries.has(path.at(-1));
 }
@@ -116,8 +118,9 @@ function mergeMembers(
 }
 
 /**
- * Merges lists for which Kubernetes declares keys, such as containers and conditions. Returns undefined for other lists, and if
- * the user moved elements: in lists of environment variables and init containers, the order has a meaning.
+ * Merges lists for which Kubernetes declares keys, such as containers and conditions. Returns undefined for other
+ * lists, and if the user moved elements: in lists of environment variables and init containers, the order has a
+ * meaning.
  */
 function mergeElements(
   conflicts: Conflict[],
@@ -141,7 +144,10 @@ function mergeElements(
 
 type Elements = ReadonlyMap<string, JsonValue>;
 
-/** Returns true if both sides removed an element, and one has a new one in its place. A changed port or name looks like that. */
+/**
+ * Returns true if both sides removed an element, and one has a new one in its place. A changed port or name looks like
+ * that.
+ */
 function isRenamedByBoth(old: Elements, own: Elements, other: Elements): boolean {
   const isRemovedByBoth = [...old.keys()].some(name => !own.has(name) && !other.has(name));
   const isAddedByOne = (name: string) => !old.has(name) && own.has(name) !== other.has(name);

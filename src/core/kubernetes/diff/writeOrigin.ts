@@ -13,8 +13,8 @@
  * - Times are whole seconds, so the second of two writes within one second may leave no trace.
  * - Bindings, deletion times and writes that bypass the API server are not recorded.
  *
- * Therefore, an entry belongs to this write only if it is new or its time is later. A value that was restored from a backup or
- * from history has the entries of earlier writes.
+ * Therefore, an entry belongs to this write only if it is new or its time is later. A value that was restored from a
+ * backup or from history has the entries of earlier writes.
  */
 import type { DecodedValue } from '../decodedValue';
 import {
@@ -31,7 +31,10 @@ import {
 import { type ChangePath, type PathPart, pathText, shownValue, wholeObject } from '../secrets/shownValue';
 import { compareObjects } from './fieldChanges';
 
-/** What an object reveals about the write that produced it. Times are in milliseconds since 1970, by the API server's clock. */
+/**
+ * What an object reveals about the write that produced it. Times are in milliseconds since 1970, by the API server's
+ * clock.
+ */
 export type WriteOrigin =
   /** The write recorded its manager, and usually its time. */
   | { readonly kind: 'writer'; readonly manager: FieldManager; readonly time?: number }
@@ -79,7 +82,10 @@ export function writeOrigin({ before, after, isNew }: WrittenValue): WriteOrigin
   return last ? { kind: 'lastManager', ...last, ...notBefore } : { kind: 'unknown', ...notBefore };
 }
 
-/** Maximum milliseconds between the creation of an object and the entry of its creator: the longest request of an API server. */
+/**
+ * Maximum milliseconds between the creation of an object and the entry of its creator: the longest request of an API
+ * server.
+ */
 const maxRequest = 60_000;
 
 /** An object that records a creation this many milliseconds before its key was written counts as restored or copied. */
@@ -146,7 +152,10 @@ export interface FieldManager {
 /** An entry of `metadata.managedFields` (metav1.ManagedFieldsEntry), limited to what identifies a write. */
 export interface FieldsEntry {
   readonly manager: FieldManager;
-  /** RFC 3339 in UTC with whole seconds, so that strings can be compared. Empty in entries of an apply that changed nothing. */
+  /**
+   * RFC 3339 in UTC with whole seconds, so that strings can be compared. Empty in entries of an apply that changed
+   * nothing.
+   */
   readonly time: string;
   /** The properties by which the API server identifies entries (managedfields/internal, `BuildManagerIdentifier`). */
   readonly identity: string;

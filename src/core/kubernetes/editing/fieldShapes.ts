@@ -1,4 +1,7 @@
-/** What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom resource. */
+/**
+ * What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom
+ * resource.
+ */
 
 import { withDefaults } from '../create/apiDefaults';
 import { fieldsByName } from '../encode/readObject';

@@ -75,7 +75,8 @@ export class ObjectText {
   }
 
   private descend(choose: (level: readonly OutlineEntry[], depth: number) => number): TextField {
-    const [path, entries]: [(string | number)[], OutlineEntry[]] = [[], []];
+    const path: (string | number)[] = [];
+    const entries: OutlineEntry[] = [];
     for (let level = this.outline; ; ) {
       const index = choose(level, path.length);
       const entry = level[index];

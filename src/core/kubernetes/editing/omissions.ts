@@ -1,4 +1,7 @@
-/** Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd. */
+/**
+ * Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd.
+ */
+import { presentItems } from '../../base/collections';
 import { equalJson, type FieldPath, type JsonObject, objectAt, objectsAt } from '../json';
 import { without } from '../manifests/storedObject';
 
@@ -14,17 +17,15 @@ export interface Omission {
  */
 export function omissionsOf(object: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
   const isService = object.apiVersion === 'v1' && object.kind === 'Service';
-  return [
-    ...(stored && keepsGeneration(object, stored)
-      ? [{ code: 'generation', path: ['metadata', 'generation'] } as const]
-      : []),
+  return presentItems([
+    stored && keepsGeneration(object, stored) && ({ code: 'generation', path: ['metadata', 'generation'] } as const),
     ...(isService ? allocations(objectAt(object, 'spec'), stored && objectAt(stored, 'spec')) : []),
-  ];
+  ]);
 }
 
 /**
- * Returns true if the generation should have been increased. The API server does that for changes outside of metadata and status
- * (kubernetes, pkg/registry, PrepareForUpdate).
+ * Returns true if the generation should have been increased. The API server does that for changes outside of metadata
+ * and status (kubernetes, pkg/registry, PrepareForUpdate).
  */
 function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
   const { generation } = objectAt(stored, 'metadata');
@@ -41,7 +42,10 @@ export function hasSameDesiredState(object: JsonObject, other: JsonObject): bool
   return equalJson(desired(object), desired(other));
 }
 
-/** Returns the addresses and ports of a Service that nothing has allocated. Source: kubernetes, pkg/registry/core/service/storage/alloc.go. */
+/**
+ * Returns the addresses and ports of a Service that nothing has allocated. Source: kubernetes,
+ * pkg/registry/core/service/storage/alloc.go.
+ */
 function allocations(spec: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
   const before = stored ? allocated(stored) : [];
   const lacking = new Set(before.filter(({ value }) => !value).map(({ path }) => path.join()));
@@ -55,11 +59,11 @@ function allocated(spec: JsonObject): readonly { readonly path: FieldPath; reado
   const isBalanced = type === 'LoadBalancer';
   const needsPorts = type === 'NodePort' || (isBalanced && spec.allocateLoadBalancerNodePorts !== false);
   const needsCheck = isBalanced && spec.externalTrafficPolicy === 'Local';
-  return [
-    ...(type === 'ExternalName' ? [] : [{ path: ['spec', 'clusterIP'], value: clusterIP }]),
-    ...(needsCheck ? [{ path: ['spec', 'healthCheckNodePort'], value: healthCheckNodePort }] : []),
+  return presentItems([
+    type !== 'ExternalName' && { path: ['spec', 'clusterIP'], value: clusterIP },
+    needsCheck && { path: ['spec', 'healthCheckNodePort'], value: healthCheckNodePort },
     ...objectsAt(spec, 'ports').flatMap(({ nodePort }, index) =>
       needsPorts || nodePort ? [{ path: ['spec', 'ports', index, 'nodePort'], value: nodePort }] : [],
     ),
-  ];
+  ]);
 }

@@ -83,7 +83,8 @@ export function proposalsAt(root: FieldShape, cursor: Cursor): readonly Proposal
     return isNew ? valueProposals(parent, text).map(each => ({ ...each, insertion: dash + each.insertion })) : [];
   }
   const others = text.siblingsOf(cursor).filter(entry => entry !== entries.at(-1));
-  const [present, siblings] = [new Set(others.map(({ name }) => name)), scalarsOf(others)];
+  const present = new Set(others.map(({ name }) => name));
+  const siblings = scalarsOf(others);
   const dashes = place.start - (text.lines[place.line] ?? '').search(/\S/) + dash.length;
   const names = (parent?.names ?? []).filter(name => !present.has(name)).slice(0, maxProposals);
   return names.flatMap(label => {

@@ -74,7 +74,9 @@ function retyped({ type, form }: FieldShape, place: LinePart, written: string): 
   return isOneItem ? [{ kind: 'replace', place, text: `[${written}]` }] : [];
 }
 
-/** Finds a list that begins with a field, and an item that has a field twice. Both lack the dash that begins an item. */
+/**
+ * Finds a list that begins with a field, and an item that has a field twice. Both lack the dash that begins an item.
+ */
 function missingDash(text: ObjectText, root: FieldShape, field: TextField, code: string): readonly QuickFix[] {
   const { path, entries } = field;
   const list = entries.find(
@@ -82,7 +84,8 @@ function missingDash(text: ObjectText, root: FieldShape, field: TextField, code:
       first && first.kind !== 'item' && shapeAt(root, path.slice(0, depth + 1))?.form === 'list',
   );
   const item = code === 'duplicateKey' && entries.at(-2)?.kind === 'item' ? entries.at(-2) : undefined;
-  const [outer, first] = list ? [list, list.children[0]] : [item, entries.at(-1)];
+  const outer = list ? list : item;
+  const first = list ? list.children[0] : entries.at(-1);
   if (text.isJson || !outer || !first || first.column - outer.column < 2) {
     return [];
   }

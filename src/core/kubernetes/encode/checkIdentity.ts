@@ -50,8 +50,8 @@ export function placeOfKey(described: RegistryKey | undefined): ObjectPlace | un
 }
 
 /**
- * Adds a problem if `metadata.name` or `metadata.namespace` differs from that of every allowed place. Ignores values of a wrong
- * type, which `readObject` reports.
+ * Adds a problem if `metadata.name` or `metadata.namespace` differs from that of every allowed place. Ignores values of
+ * a wrong type, which `readObject` reports.
  *
  * @param mayOmit True if a missing name or namespace is no problem.
  */
@@ -86,10 +86,12 @@ export function checkPlace(
 const identityFields = ['uid', 'creationTimestamp'] as const;
 
 /**
- * Adds a problem if the uid or the creation time differs from the stored one. With a different uid, an object is a different one:
- * the garbage collector deletes everything that it owns. A missing creation time is no problem, because the API server keeps the stored one.
+ * Adds a problem if the uid or the creation time differs from the stored one. With a different uid, an object is a
+ * different one: the garbage collector deletes everything that it owns. A missing creation time is no problem, because
+ * the API server keeps the stored one.
  *
- * @param mustHaveUid True if the text was rendered from the object, so that a missing uid was removed. Other texts, such as manifests, have none.
+ * @param mustHaveUid True if the text was rendered from the object, so that a missing uid was removed. Other texts,
+ * such as manifests, have none.
  */
 export function checkIdentity(node: MapNode, stored: JsonObject, mustHaveUid: boolean, problems: ProblemList): void {
   const metadata = entryOf(node, 'metadata');

@@ -1,4 +1,5 @@
 import { bytesFromText } from '../../base/bytes';
+import { presentItems } from '../../base/collections';
 import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import type { DecodedValue, ValueFormat } from '../decodedValue';
@@ -32,7 +33,10 @@ const editableFormats = new Set<ValueFormat>(['kubernetes-protobuf', 'json', 'ya
 
 /** How {@link encodeEdit} treats the identity and the managed fields of an object. */
 export interface EditOptions {
-  /** True if the text was rendered without `metadata.managedFields`. If the edited text has none, the stored ones are kept. */
+  /**
+   * True if the text was rendered without `metadata.managedFields`. If the edited text has none, the stored ones are
+   * kept.
+   */
   readonly hideManagedFields?: boolean;
   /**
    * The key of the value. If the stored object's name or namespace differs from the key, the edited text may change it
@@ -44,8 +48,8 @@ export interface EditOptions {
   /** The uid and creation time for an object that is stored without a uid, so that it gets one with its next change. */
   readonly creation?: Creation;
   /**
-   * True if a different client may have created the object anew since the text was rendered. Then the uid and creation time of the
-   * stored object are kept, whatever the text says.
+   * True if a different client may have created the object anew since the text was rendered. Then the uid and creation
+   * time of the stored object are kept, whatever the text says.
    */
   readonly keepsIdentity?: boolean;
   /** True to refuse a text without the uid that the stored object has. */
@@ -167,11 +171,12 @@ function checkPlaces(
   problems: ProblemList,
 ): void {
   const metadata = objectAt(before, 'metadata');
-  const [name, namespace] = [textAt(metadata, 'name'), textAt(metadata, 'namespace')];
+  const name = textAt(metadata, 'name');
+  const namespace = textAt(metadata, 'namespace');
   const ofKey = key && placeOfKey(describeRegistryKey(key, etcdPrefixes));
   checkPlace(
     node,
-    [{ name, namespace }, ...(ofKey ? [ofKey] : [])],
+    presentItems([{ name, namespace }, ofKey]),
     problems,
     creation !== undefined && isServed({ key, etcdPrefixes }),
   );
@@ -180,14 +185,16 @@ function checkPlaces(
   }
 }
 
-/** Returns true for the key of an object that an API server serves. A user may store Kubernetes manifests in other keys. */
+/**
+ * Returns true for the key of an object that an API server serves. A user may store Kubernetes manifests in other keys.
+ */
 function isServed({ key, etcdPrefixes }: EditOptions): boolean {
   return key !== undefined && placeOfKey(describeStoredKey(key, etcdPrefixes)) !== undefined;
 }
 
 /**
- * Restores what a text cannot change: the resourceVersion, managedFields that the text did not show, the uid and the creation time. Gives
- * an object without a uid one.
+ * Restores what a text cannot change: the resourceVersion, managedFields that the text did not show, the uid and the
+ * creation time. Gives an object without a uid one.
  */
 function withStoredMetadata(after: JsonObject, before: JsonObject, options: EditOptions): JsonObject {
   const { hideManagedFields } = options;
@@ -209,7 +216,10 @@ function withStoredMetadata(after: JsonObject, before: JsonObject, options: Edit
   };
 }
 
-/** Returns what identifies an object and is missing in its text: the stored fields, or new ones for an object that is stored without a uid. */
+/**
+ * Returns what identifies an object and is missing in its text: the stored fields, or new ones for an object that is
+ * stored without a uid.
+ */
 function identityOf(
   metadata: JsonObject,
   stored: JsonObject,
@@ -240,7 +250,8 @@ function identityOf(
  *
  * @param key the key under which it will be stored. If the key names an object, the text must have the same name and
  *   namespace.
- * @param creation completes the object as an API server does when it creates one. Without it, the result has only what the text has.
+ * @param creation completes the object as an API server does when it creates one. Without it, the result has only what
+ * the text has.
  * @throws {EditError} with every problem of the text and its position.
  */
 export function encodeNew(
@@ -280,7 +291,10 @@ export function encodeNew(
   return newEnvelope(apiVersion, kind, encodeMessage(type, complete(object)));
 }
 
-/** Adds a problem if a Service requires an address and has none. Nothing but its creation by an API server would allocate one. */
+/**
+ * Adds a problem if a Service requires an address and has none. Nothing but its creation by an API server would
+ * allocate one.
+ */
 function checkClusterIp(node: MapNode, problems: ProblemList): void {
   const spec = entryOf(node, 'spec');
   const address = entryOf(spec?.value, 'clusterIP');

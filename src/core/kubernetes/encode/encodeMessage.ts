@@ -41,7 +41,9 @@ export function encodeField(field: FieldType, value: JsonValue | undefined, writ
   }
 }
 
-/** Returns false for absent pointers and bytes, which distinguish absent from zero. All other fields are always written. */
+/**
+ * Returns false for absent pointers and bytes, which distinguish absent from zero. All other fields are always written.
+ */
 function isWritten(field: FieldType, value: JsonValue | undefined): boolean {
   return (value !== undefined && value !== null) || (!field.isPointer && field.type !== 'bytes');
 }
@@ -115,7 +117,10 @@ export function encodeContent(field: FieldType, value: JsonValue): Uint8Array {
   return writer.finish();
 }
 
-/** Returns the fields of a message by name. If the JSON of the message is the value of one of its fields, returns that field. */
+/**
+ * Returns the fields of a message by name. If the JSON of the message is the value of one of its fields, returns that
+ * field.
+ */
 export function messageFields(type: MessageType, value: JsonValue | undefined): JsonObject {
   if (type.json === 'object') {
     return objectAt(value);

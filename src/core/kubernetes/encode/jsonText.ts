@@ -127,7 +127,8 @@ function edited(text: string, node: TextNode, before: JsonValue, value: JsonValu
     return `{${items.join(',')}}`;
   }
   if (node.kind === 'list' && Array.isArray(value)) {
-    const [elements, list] = [before as readonly JsonValue[], value as readonly JsonValue[]];
+    const elements = before as readonly JsonValue[];
+    const list = value as readonly JsonValue[];
     const matches = matchElements(elements, list);
     const items = list.map((item, index) => {
       const match = matches[index] ?? -1;

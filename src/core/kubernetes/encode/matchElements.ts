@@ -49,7 +49,9 @@ export function matchElements(before: readonly JsonValue[], after: readonly Json
   return matches;
 }
 
-/** Matches remaining elements by the position after, or else before, their neighbor: these elements changed in place. */
+/**
+ * Matches remaining elements by the position after, or else before, their neighbor: these elements changed in place.
+ */
 function pairNeighbours(lengthBefore: number, matches: (number | undefined)[]): void {
   const used = new Set(matches);
   const isFree = (index: number): boolean => index >= 0 && index < lengthBefore && !used.has(index);

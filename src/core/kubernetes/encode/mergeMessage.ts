@@ -116,7 +116,8 @@ function mergeContent(
 ): Uint8Array {
   const { message } = field;
   if (message) {
-    const [old, now] = [messageFields(message, before), messageFields(message, after)];
+    const old = messageFields(message, before);
+    const now = messageFields(message, after);
     return mergeMessage(message, content, 0, content.length, old, now);
   }
   const spans = readSpans(content, 0, content.length);
@@ -160,7 +161,8 @@ function replaceList(
 ): Replacement {
   const [first] = spans as readonly [WireSpan, ...WireSpan[]];
   const inPlace = new Map<WireSpan, ByteWriter>();
-  // Elements that a writer packed into one field have no separate positions. They are written one by one, as Kubernetes does.
+  // Elements that a writer packed into one field have no separate positions. They are written one by one, as Kubernetes
+  // does.
   const isOneEach = spans.length === before.length;
   const matches = isOneEach ? matchElements(before, after) : after.map(() => undefined);
   const kept = matches.filter(match => match !== undefined);

@@ -12,8 +12,8 @@ export interface MessagePackText {
 }
 
 /**
- * Returns a MessagePack value as JSON; undefined if the bytes cannot be read as such. Nothing identifies this format, and most short texts
- * can be read as well, so this is only for users who know what a value is.
+ * Returns a MessagePack value as JSON; undefined if the bytes cannot be read as such. Nothing identifies this format,
+ * and most short texts can be read as well, so this is only for users who know what a value is.
  */
 export function textOfMessagePack(bytes: Uint8Array): MessagePackText | undefined {
   // A few bytes can claim to be a list of billions.
@@ -35,7 +35,10 @@ export function messagePackOf(text: string): Uint8Array {
   return encode(valueOfNode(node), { useBigInt64: true, maxDepth: 200 });
 }
 
-/** JSON.stringify knows neither large numbers nor bytes. Numbers are marked with a zero character, and lose their quotes afterwards. */
+/**
+ * JSON.stringify knows neither large numbers nor bytes. Numbers are marked with a zero character, and lose their quotes
+ * afterwards.
+ */
 function representable(_name: string, value: unknown): unknown {
   if (typeof value === 'bigint') {
     return Number.isSafeInteger(Number(value)) ? Number(value) : `\0${value}`;

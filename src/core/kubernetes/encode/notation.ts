@@ -23,7 +23,8 @@ function linesOf(text: string, length: number): readonly string[] {
 }
 
 /**
- * Reads bytes as {@link textOfBytes} writes them. Spaces and line breaks can be anywhere, except between the two digits of a byte.
+ * Reads bytes as {@link textOfBytes} writes them. Spaces and line breaks can be anywhere, except between the two digits
+ * of a byte.
  * @throws {EditError} `notHexadecimal` or `notBase64`, with the position.
  */
 export function bytesFromNotation(text: string, notation: Notation): Uint8Array {

@@ -233,7 +233,10 @@ const expectedOf: Readonly<Record<FieldType['type'], ExpectedType>> = {
   message: 'object',
 };
 
-/** Returns true if the shape of a node matches this field. Used for messages whose JSON is the value of one of their fields. */
+/**
+ * Returns true if the shape of a node matches this field. Used for messages whose JSON is the value of one of their
+ * fields.
+ */
 function takes(field: FieldType, node: TextNode): boolean {
   if (field.shape === 'list') {
     return node.kind === 'list';

@@ -163,7 +163,8 @@ export type EditLanguage = 'yaml' | 'json';
 const maxText = 8 * 1024 * 1024;
 
 /**
- * @param keepsNames true to take keys as they are written. For an API server, `no` is the key `false`, and `010` the key `8`.
+ * @param keepsNames true to take keys as they are written. For an API server, `no` is the key `false`, and `010` the
+ * key `8`.
  * @throws {EditError} if the text cannot be parsed in its language. Other problems are added to `problems`.
  */
 export function readText(text: string, language: EditLanguage, problems: ProblemList, keepsNames = false): TextNode {

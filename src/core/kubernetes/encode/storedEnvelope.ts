@@ -30,7 +30,10 @@ export function replaceMessage(value: Uint8Array, message: Uint8Array): Uint8Arr
   return writer.finish();
 }
 
-/** Returns the envelope that the API server writes (runtime.Unknown, including its empty contentEncoding and contentType). */
+/**
+ * Returns the envelope that the API server writes (runtime.Unknown, including its empty contentEncoding and
+ * contentType).
+ */
 export function newEnvelope(apiVersion: string, kind: string, message: Uint8Array): Uint8Array {
   const typeMeta = new ByteWriter();
   typeMeta.textField(1, apiVersion);

@@ -3,7 +3,10 @@ import type { LayerFormat } from './layer';
 
 /** Shorter texts are usually words. */
 const minLength = 8;
-/** Characters that are checked before the whole text is decoded. Ordinary text has a space or a punctuation mark among them. */
+/**
+ * Characters that are checked before the whole text is decoded. Ordinary text has a space or a punctuation mark among
+ * them.
+ */
 const checkedLength = 64;
 /** By the code of a character: 1 for those of both alphabets, padding and line breaks. */
 const isBase64 = Uint8Array.from({ length: 256 }, (_, code) =>

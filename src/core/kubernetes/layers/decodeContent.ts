@@ -4,9 +4,11 @@ import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { unpackValue } from './unpackValue';
 
 /**
- * Like `decodeValue`, for the content of a value that is compressed or in base64: this is what its document shows, and what is searched,
- * compared and exported. An API server unpacks nothing, so the values of its keys are decoded as they are.
- * @param maxSize the maximum size of the content in bytes. If it is larger, the result has the stored bytes and the problem `tooLarge`.
+ * Like `decodeValue`, for the content of a value that is compressed or in base64: this is what its document shows, and
+ * what is searched, compared and exported. An API server unpacks nothing, so the values of its keys are decoded as they
+ * are.
+ * @param maxSize the maximum size of the content in bytes. If it is larger, the result has the stored bytes and the
+ * problem `tooLarge`.
  */
 export function decodeContent(
   key: Uint8Array,
@@ -24,7 +26,10 @@ export function decodeContent(
     : { ...decodeValue(key, content), layers };
 }
 
-/** Returns true if {@link decodeContent} did not unpack a value. A text has the same problem if it is only too large to be read as an object. */
+/**
+ * Returns true if {@link decodeContent} did not unpack a value. A text has the same problem if it is only too large to
+ * be read as an object.
+ */
 export function isTooLargeToUnpack({ layers, format, problem }: DecodedValue): boolean {
   return layers !== undefined && format === 'binary' && problem?.code === 'tooLarge';
 }

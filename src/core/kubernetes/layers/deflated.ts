@@ -10,7 +10,9 @@ export const gzip: LayerFormat = {
   pack: content => gzipSync(content),
 };
 
-/** RFC 1950, section 2.2: the compression method, and a check of the first two bytes. A checksum follows the content. */
+/**
+ * RFC 1950, section 2.2: the compression method, and a check of the first two bytes. A checksum follows the content.
+ */
 export const zlib: LayerFormat = {
   kind: 'zlib',
   isCertain: true,

@@ -20,14 +20,17 @@ export function layersText(layers: readonly LayerKind[]): string {
 export interface LayerFormat {
   readonly kind: LayerKind;
   /**
-   * True if the bytes alone prove the format. Otherwise they can be something else by chance, so the format counts only if its content
-   * is recognized, too.
+   * True if the bytes alone prove the format. Otherwise they can be something else by chance, so the format counts only
+   * if its content is recognized, too.
    */
   readonly isCertain: boolean;
-  /** Returns false for bytes that cannot have the format. Must be fast, because each value that is searched is checked. */
+  /**
+   * Returns false for bytes that cannot have the format. Must be fast, because each value that is searched is checked.
+   */
   mayHave(bytes: Uint8Array): boolean;
   /**
-   * Returns the content; undefined if the bytes do not have the format, or if packing the content again would lose a part of them.
+   * Returns the content; undefined if the bytes do not have the format, or if packing the content again would lose a
+   * part of them.
    * @throws {LayerTooLargeError}
    */
   unpack(bytes: Uint8Array, maxSize: number): Uint8Array | undefined;

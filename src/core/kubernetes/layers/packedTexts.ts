@@ -16,8 +16,8 @@ export interface PackedText {
 const maxTexts = 16 * 1024 * 1024;
 
 /**
- * Returns the result of {@link packedTexts} for each value of a Secret. The limit is for all of them together: a Secret has room for a hundred
- * values that unpack to megabytes.
+ * Returns the result of {@link packedTexts} for each value of a Secret. The limit is for all of them together: a Secret
+ * has room for a hundred values that unpack to megabytes.
  */
 export function packedTextsOf(
   values: readonly Uint8Array[],
@@ -32,8 +32,8 @@ export function packedTextsOf(
 }
 
 /**
- * Returns the texts in bytes that are compressed or in base64: one for each part of a Helm release, otherwise one. Empty for all others;
- * undefined if the content is larger than the limit.
+ * Returns the texts in bytes that are compressed or in base64: one for each part of a Helm release, otherwise one.
+ * Empty for all others; undefined if the content is larger than the limit.
  */
 function packedTexts(bytes: Uint8Array, maxSize: number): readonly PackedText[] | undefined {
   const { layers, content, isTooLarge } = unpackValue(bytes, maxSize);

@@ -53,7 +53,8 @@ function lengthOfBlock(bytes: Uint8Array): number | undefined {
     return undefined;
   }
   const length = littleEndian(bytes, 0, start, 7);
-  let [at, written] = [start, 0];
+  let at = start;
+  let written = 0;
   while (at < bytes.length) {
     const tag = bytes[at++] as number;
     const kind = tag & 3;

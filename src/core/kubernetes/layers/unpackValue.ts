@@ -16,7 +16,9 @@ import { zstandard } from './zstandard';
 const formats: readonly LayerFormat[] = [gzip, zlib, zstandard, snappyFrames, base64, snappy];
 /** The deepest that are known, Helm's releases, have four. */
 const maxLayers = 8;
-/** The maximum size in bytes of the content, and of all layers together: larger than what an editor shows completely. */
+/**
+ * The maximum size in bytes of the content, and of all layers together: larger than what an editor shows completely.
+ */
 const maxUnpacked = 16 * 1024 * 1024;
 
 /** A value without what its content is packed in. */
@@ -32,7 +34,10 @@ export interface UnpackedValue {
 /** Bytes that are unpacked to check if a value is packed. */
 const maxChecked = 32 * 1024;
 
-/** Returns true if a value is packed. Fast enough for each value of a search, because the first bytes rule out most of them. */
+/**
+ * Returns true if a value is packed. Fast enough for each value of a search, because the first bytes rule out most of
+ * them.
+ */
 export function isPacked(value: Uint8Array): boolean {
   for (const format of formats) {
     if (format.mayHave(value)) {
@@ -44,7 +49,8 @@ export function isPacked(value: Uint8Array): boolean {
 }
 
 /**
- * Removes compression and base64 around the content of a value, as long as their bytes prove them or something known comes out. Never throws.
+ * Removes compression and base64 around the content of a value, as long as their bytes prove them or something known
+ * comes out. Never throws.
  * @param maxSize the limit for all layers together, in bytes.
  */
 export function unpackValue(value: Uint8Array, maxSize = maxUnpacked): UnpackedValue {
@@ -63,9 +69,10 @@ export function packLike(value: Uint8Array, content: Uint8Array): Promise<Uint8A
 
 /**
  * Packs a content in layers, given from the outside in.
- * @param before the value with the previous content. If it has the same layers, the result has the same variants of them, and is the value
- * itself if the content is the same.
- * @throws EtcdscopeError `edit.invalid` with the reason `notRecognized` if the result would not be recognized as packed.
+ * @param before the value with the previous content. If it has the same layers, the result has the same variants of
+ * them, and is the value itself if the content is the same.
+ * @throws EtcdscopeError `edit.invalid` with the reason `notRecognized` if the result would not be recognized as
+ * packed.
  */
 export async function packValue(
   content: Uint8Array,
@@ -135,7 +142,10 @@ const minTelling = 16;
 /** Characters of a text in such a message. */
 const minText = 4;
 
-/** Returns true for packed bytes that are text themselves, and perhaps meant as such. A token can be a block of Snappy by chance. */
+/**
+ * Returns true for packed bytes that are text themselves, and perhaps meant as such. A token can be a block of Snappy
+ * by chance.
+ */
 function isText(before: Uint8Array): boolean {
   return decodeValue(before, before).text !== undefined;
 }

@@ -4,9 +4,9 @@ import { renderYaml } from '../render/renderValue';
 import { mayBeEncodedText } from '../text/encodedText';
 
 /**
- * Returns the text that the document of a key shows, which is also what a search finds: stored text as it is, JSON on several lines,
- * Kubernetes objects as YAML without their managedFields, and the fields of protobuf messages. Compressed values and those in base64 are
- * unpacked. Empty for other binary values.
+ * Returns the text that the document of a key shows, which is also what a search finds: stored text as it is, JSON on
+ * several lines, Kubernetes objects as YAML without their managedFields, and the fields of protobuf messages.
+ * Compressed values and those in base64 are unpacked. Empty for other binary values.
  *
  * `packLike` returns the bytes to store for an edited text.
  */
@@ -34,7 +34,10 @@ function unescapeLine(line: string): string {
   return line.endsWith("'") ? line.replaceAll("''", "'") : line;
 }
 
-/** Returns true if a value can contain a text that {@link textOfContent} lacks: one in a different encoding than UTF-8, or in unknown bytes. */
+/**
+ * Returns true if a value can contain a text that {@link textOfContent} lacks: one in a different encoding than UTF-8,
+ * or in unknown bytes.
+ */
 export function mayHideText(decoded: DecodedValue): boolean {
   // A short text can be a protobuf message by chance.
   return decoded.format === 'protobuf'

@@ -29,11 +29,13 @@ export const zstandard: LayerFormat = {
 };
 
 /**
- * Milliseconds for contents of a megabyte or more, and for others. The package unpacks so much in that time, but a few thousand blocks without
- * content can keep it busy for minutes.
+ * Milliseconds for contents of a megabyte or more, and for others. The package unpacks so much in that time, but a few
+ * thousand blocks without content can keep it busy for minutes.
  */
 const maxTime = { large: 1000, small: 50 } as const;
-/** As much as the highest ordinary compression level uses (`zstd -19`). The package copies this memory for each block. */
+/**
+ * As much as the highest ordinary compression level uses (`zstd -19`). The package copies this memory for each block.
+ */
 const maxWindow = 8 * 1024 * 1024;
 
 /** Returns the content of a single frame. @throws {LayerTooLargeError} also if it takes too long. */

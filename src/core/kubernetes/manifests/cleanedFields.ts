@@ -1,4 +1,5 @@
 /** Removes what Kubernetes filled into the fields of single kinds, and what refers to objects that no longer exist. */
+import { presentItems } from '../../base/collections';
 import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
 import { yamlText } from '../render/yamlScalar';
 import { fieldsThat, withField, without } from './storedObject';
@@ -35,7 +36,9 @@ function withoutInSpec(object: JsonObject, ...names: readonly string[]): JsonObj
   return withField(object, 'spec', without(objectAt(object, 'spec'), ...names));
 }
 
-/** Labels that tie the Pods of a Job to it (k8s.io/kubernetes, pkg/registry/batch/job/strategy.go, generateSelector). */
+/**
+ * Labels that tie the Pods of a Job to it (k8s.io/kubernetes, pkg/registry/batch/job/strategy.go, generateSelector).
+ */
 const jobLabels = new Set([
   'controller-uid',
   'job-name',
@@ -73,18 +76,20 @@ function volumeNotes(object: JsonObject): readonly string[] {
     : [];
 }
 
-/** Names the addresses that Kubernetes will choose again, because load balancers and firewalls can depend on the old ones. */
+/**
+ * Names the addresses that Kubernetes will choose again, because load balancers and firewalls can depend on the old
+ * ones.
+ */
 export function addressNotes(object: JsonObject, cleaned: JsonObject): readonly string[] {
-  const [before, after] = [objectAt(object, 'spec'), objectAt(cleaned, 'spec')];
+  const before = objectAt(object, 'spec');
+  const after = objectAt(cleaned, 'spec');
   const ports = objectsAt(before, 'ports').flatMap(({ nodePort }, index) =>
     nodePort !== undefined && !('nodePort' in (objectsAt(after, 'ports')[index] ?? {})) ? [numberOf(nodePort)] : [],
   );
-  const dropped = [
-    ...(typeof before.clusterIP === 'string' && !('clusterIP' in after)
-      ? [`clusterIP ${yamlText(before.clusterIP)}`]
-      : []),
+  const dropped = presentItems([
+    typeof before.clusterIP === 'string' && !('clusterIP' in after) && `clusterIP ${yamlText(before.clusterIP)}`,
     ...ports.map(port => `nodePort ${port}`),
-  ];
+  ]);
   return dropped.length === 0
     ? []
     : [`Kubernetes chooses new values, unless you add these below: ${dropped.join(', ')}.`];
@@ -96,8 +101,8 @@ function tokenWithoutData(object: JsonObject): JsonObject {
 }
 
 /**
- * Removes the addresses and node ports that the API server chose: others can have them by now. What a user chose is kept, such as the
- * address of the cluster's DNS.
+ * Removes the addresses and node ports that the API server chose: others can have them by now. What a user chose is
+ * kept, such as the address of the cluster's DNS.
  */
 function serviceWithoutAddresses(object: JsonObject): JsonObject {
   const spec = objectAt(object, 'spec');
@@ -106,7 +111,7 @@ function serviceWithoutAddresses(object: JsonObject): JsonObject {
     chosen.some(fields => 'f:nodePort' in portFields(fields, port)) ? port : without(port, 'nodePort'),
   );
   const dropped = ['clusterIP', 'healthCheckNodePort'].filter(name => !chosen.some(fields => `f:${name}` in fields));
-  const cleaned = without(spec, ...dropped, ...(dropped.includes('clusterIP') ? ['clusterIPs'] : []));
+  const cleaned = without(spec, ...dropped, ...presentItems([dropped.includes('clusterIP') && 'clusterIPs']));
   return withField(object, 'spec', { ...cleaned, ...('ports' in spec && { ports }) });
 }
 

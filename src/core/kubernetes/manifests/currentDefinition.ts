@@ -1,6 +1,7 @@
 /**
- * API servers store CustomResourceDefinitions in the form of apiextensions.k8s.io/v1beta1, which they no longer serve since Kubernetes
- * 1.22. Source: k8s.io/apiextensions-apiserver, pkg/apis/apiextensions/v1/conversion.go and defaults.go.
+ * API servers store CustomResourceDefinitions in the form of apiextensions.k8s.io/v1beta1, which they no longer serve
+ * since Kubernetes 1.22. Source: k8s.io/apiextensions-apiserver, pkg/apis/apiextensions/v1/conversion.go and
+ * defaults.go.
  */
 import { type JsonObject, objectAt, objectsAt } from '../json';
 import { withField, without } from './storedObject';

@@ -12,8 +12,8 @@ import { placeOfKind } from './manifestOrder';
 const maxCharacters = 256 * 1024 * 1024;
 
 /**
- * The maximum size of all annotations of an object, in bytes (k8s.io/apimachinery, pkg/api/validation, TotalAnnotationSizeLimitB).
- * `kubectl apply` writes the whole manifest into one, unless the server merges.
+ * The maximum size of all annotations of an object, in bytes (k8s.io/apimachinery, pkg/api/validation,
+ * TotalAnnotationSizeLimitB). `kubectl apply` writes the whole manifest into one, unless the server merges.
  */
 const maxAnnotations = 256 * 1024;
 
@@ -59,7 +59,9 @@ export class ManifestList {
     return this.hasLarge;
   }
 
-  /** The names of the namespaces that objects of the list need, but that are not in it, and that not every cluster has. */
+  /**
+   * The names of the namespaces that objects of the list need, but that are not in it, and that not every cluster has.
+   */
   get namespaces(): readonly string[] {
     return [...this.used].filter(name => !this.defined.has(name) && !madeNamespaces.has(name)).sort();
   }

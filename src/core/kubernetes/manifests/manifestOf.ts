@@ -1,7 +1,7 @@
 /**
- * Returns what a person would apply to get an object again: without its identity, its status, and what Kubernetes fills in.
- * Sources: the field sets of k8s.io/apimachinery (ObjectMeta), the defaults of k8s.io/kubernetes, pkg/registry, and the rules by which
- * Velero restores objects (vmware-tanzu/velero, pkg/restore).
+ * Returns what a person would apply to get an object again: without its identity, its status, and what Kubernetes fills
+ * in. Sources: the field sets of k8s.io/apimachinery (ObjectMeta), the defaults of k8s.io/kubernetes, pkg/registry, and
+ * the rules by which Velero restores objects (vmware-tanzu/velero, pkg/restore).
  */
 import { textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
@@ -22,9 +22,10 @@ export interface Manifest {
 }
 
 /**
- * Why a value has no manifest: it is `noObject` of Kubernetes, `encrypted`, `damaged`, or of an `unknownKind`; Kubernetes has `made` the
- * object and makes it anew; it is `finished`, so that applying it would run it again; or it is `deceptive`: `kubectl` would create
- * something else than what is stored under this key. `compacted` values can no longer be read.
+ * Why a value has no manifest: it is `noObject` of Kubernetes, `encrypted`, `damaged`, or of an `unknownKind`;
+ * Kubernetes has `made` the object and makes it anew; it is `finished`, so that applying it would run it again; or it
+ * is `deceptive`: `kubectl` would create something else than what is stored under this key. `compacted` values can no
+ * longer be read.
  */
 export type OmissionReason =
   | 'noObject'
@@ -89,8 +90,9 @@ interface Identity {
 }
 
 /**
- * Returns true if an API server would store the object under this key. Who can write to etcd could otherwise hide a ClusterRoleBinding
- * among the ConfigMaps. `kubectl` takes every object with a list of `items` for a list (k8s.io/apimachinery, unstructured.IsList).
+ * Returns true if an API server would store the object under this key. Who can write to etcd could otherwise hide a
+ * ClusterRoleBinding among the ConfigMaps. `kubectl` takes every object with a list of `items` for a list
+ * (k8s.io/apimachinery, unstructured.IsList).
  */
 function isInPlace(key: Uint8Array, { apiVersion, kind, metadata }: Identity): boolean {
   const text = textFromBytes(key) ?? '';
@@ -126,7 +128,10 @@ function isMadeLabel(name: string): boolean {
   return name === 'kubernetes.io/metadata.name';
 }
 
-/** Kinds of OpenShift that its own controllers and servers write: builds of a BuildConfig, logins, and blocks of user ids. */
+/**
+ * Kinds of OpenShift that its own controllers and servers write: builds of a BuildConfig, logins, and blocks of user
+ * ids.
+ */
 const madeByOpenShift: Readonly<Record<string, string>> = {
   Build: 'build.openshift.io',
   OAuthAccessToken: 'oauth.openshift.io',
@@ -220,8 +225,8 @@ const droppedAnnotations = new Set([
 ]);
 
 /**
- * Owners are left out, because they are named by uid: the garbage collector would delete the new object, as its owner does not exist
- * (k8s.io/kubernetes, pkg/controller/garbagecollector).
+ * Owners are left out, because they are named by uid: the garbage collector would delete the new object, as its owner
+ * does not exist (k8s.io/kubernetes, pkg/controller/garbagecollector).
  */
 function metadataOf(object: JsonObject): JsonObject {
   const metadata = fieldsThat(objectAt(object, 'metadata'), name => keptMetadata.has(name));

@@ -1,9 +1,9 @@
 import { groupOf } from './storedObject';
 
 /**
- * Built-in kinds in the order in which they must be applied: each after what it refers to. The blank stands for all other kinds, such
- * as custom resources. The first half is Helm's order (helm/helm, pkg/release/util/kind_sorter.go). Webhooks are last: one whose
- * Service is not running yet refuses everything that follows.
+ * Built-in kinds in the order in which they must be applied: each after what it refers to. The blank stands for all
+ * other kinds, such as custom resources. The first half is Helm's order (helm/helm, pkg/release/util/kind_sorter.go).
+ * Webhooks are last: one whose Service is not running yet refuses everything that follows.
  */
 const order = `
   Namespace CustomResourceDefinition

@@ -1,4 +1,7 @@
-/** Converts protobuf messages to YAML and back, in protobuf's standard JSON format (protobuf.dev/programming-guides/json). */
+/**
+ * Converts protobuf messages to YAML and back, in protobuf's standard JSON format
+ * (protobuf.dev/programming-guides/json).
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -29,7 +32,10 @@ interface ReadMessage {
   readonly object: JsonValue;
   /** The first field that saving would lose, see `MessageFit`. Such a message must not be saved. */
   readonly lostField?: string;
-  /** True if the bytes are both this message and a packed content. Only their writer knows which, so it must not be saved either. */
+  /**
+   * True if the bytes are both this message and a packed content. Only their writer knows which, so it must not be
+   * saved either.
+   */
   readonly mayBePacked?: true;
 }
 
@@ -49,8 +55,9 @@ export function hasShortText(value: Uint8Array, type: MessageType): boolean {
 }
 
 /**
- * Reads a value, which can be packed, as a message of a type. Returns undefined if it is something else: bytes that contradict the type, a
- * value with a format of its own such as a Kubernetes object, or a text that the type does not describe completely.
+ * Reads a value, which can be packed, as a message of a type. Returns undefined if it is something else: bytes that
+ * contradict the type, a value with a format of its own such as a Kubernetes object, or a text that the type does not
+ * describe completely.
  */
 function readMessage(
   value: Uint8Array,
@@ -58,7 +65,8 @@ function readMessage(
   maxUnpacked?: number,
   maxNames = maxNamesLength,
 ): ReadMessage | undefined {
-  const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
+  const descriptor = descriptorOf(type);
+  const registry = registryOf(type.schema);
   const content = decodeContent(emptyBytes, value, undefined, maxUnpacked);
   // Snappy has no signature: the bytes 08 1c are both the number 28 in field 1 and the beginning of eight packed bytes.
   const mayBePacked = content.layers?.[0] === 'snappy' && fitOf(value, descriptor, registry).kind === 'whole';
@@ -79,7 +87,8 @@ function readMessage(
     const object = withShortFloats(json, descriptor, registry);
     return { object, ...(lostField !== undefined && { lostField }), ...(mayBePacked && { mayBePacked }) };
   } catch {
-    // The format has no text for it: a required field is missing, a time is out of range, or the type of an Any is unknown.
+    // The format has no text for it: a required field is missing, a time is out of range, or the type of an Any is
+    // unknown.
     return undefined;
   }
 }
@@ -93,7 +102,9 @@ export function textOfMessage(value: Uint8Array, type: MessageType): MessageText
 /** Maximum size in bytes of a message whose changes are described, which happens for each row of a watch. */
 const maxDescribed = 3 * 1024;
 
-/** Returns a change with its messages as JSON, for `describeChange`; the change itself if that would not show all of it. */
+/**
+ * Returns a change with its messages as JSON, for `describeChange`; the change itself if that would not show all of it.
+ */
 export function readableChange(change: ChangedValue, type: MessageType): ChangedValue {
   const [before, after] = [change.before, change.after].map(value => {
     const message =
@@ -107,11 +118,13 @@ export function readableChange(change: ChangedValue, type: MessageType): Changed
 
 /**
  * Returns the bytes of the message that a YAML or JSON text describes.
- * @param stored the bytes that are replaced, unpacked. They are returned if they are the same message: it can be encoded in many ways.
+ * @param stored the bytes that are replaced, unpacked. They are returned if they are the same message: it can be
+ * encoded in many ways.
  * @throws {EditError} with the position of each problem.
  */
 export function encodeMessageText(text: string, type: MessageType, stored?: Uint8Array): Uint8Array {
-  const [descriptor, registry] = [descriptorOf(type), registryOf(type.schema)];
+  const descriptor = descriptorOf(type);
+  const registry = registryOf(type.schema);
   const problems = new ProblemList(text);
   const node = readText(text, 'yaml', problems, true);
   const before = stored && readMessage(stored, type);
@@ -138,8 +151,8 @@ const maxDigits = 9;
 const maxFloat = 3.4028234663852886e38;
 
 /**
- * Returns the JSON of a message with its floats as protoc prints them. The library widens them to doubles, which turns 0.1 into
- * 0.10000000149011612. The bytes of both are the same.
+ * Returns the JSON of a message with its floats as protoc prints them. The library widens them to doubles, which turns
+ * 0.1 into 0.10000000149011612. The bytes of both are the same.
  */
 function withShortFloats(json: JsonValue, descriptor: DescMessage, registry: Registry): JsonValue {
   if (descriptor.typeName === 'google.protobuf.FloatValue') {

@@ -1,6 +1,6 @@
 /**
- * Checks bytes against a type. Decoders of protobuf accept almost anything: they skip unknown fields, cut numbers that are too large and do
- * not compare wire types. Saving what they return would lose data without a sign.
+ * Checks bytes against a type. Decoders of protobuf accept almost anything: they skip unknown fields, cut numbers that
+ * are too large and do not compare wire types. Saving what they return would lose data without a sign.
  */
 import { isUtf8 } from 'node:buffer';
 import { type DescField, type DescMessage, type Registry, ScalarType } from '@bufbuild/protobuf';
@@ -12,9 +12,15 @@ import { WireReader, wireType } from '../protobuf/wireReader';
 export interface MessageFit {
   /** `whole` if the type describes every byte. */
   readonly kind: 'whole' | 'partial' | 'none';
-  /** If `partial`: the first field that decoding and encoding would lose, usually because the type lacks it, such as `items.7`. */
+  /**
+   * If `partial`: the first field that decoding and encoding would lose, usually because the type lacks it, such as
+   * `items.7`.
+   */
   readonly lostField?: string;
-  /** About how many characters the names in its text have. Two bytes can be a message with hundreds of fields that have their default value. */
+  /**
+   * About how many characters the names in its text have. Two bytes can be a message with hundreds of fields that have
+   * their default value.
+   */
   readonly namesLength: number;
 }
 
@@ -101,7 +107,10 @@ interface Fields {
 
 const knownFields = new WeakMap<DescMessage, Fields>();
 
-/** Omits fields that the library confuses, such as `user_id` and `userId`: it has one property for both, or reads a name as that of the other. */
+/**
+ * Omits fields that the library confuses, such as `user_id` and `userId`: it has one property for both, or reads a name
+ * as that of the other.
+ */
 function fieldsOf(type: DescMessage): Fields {
   return getOrCreate(knownFields, type, () => {
     const namesOf = ({ name, jsonName, localName }: DescField) => [...new Set([name, jsonName, localName])];
@@ -146,7 +155,8 @@ function contentOf(field: DescField): Content {
 }
 
 /**
- * Returns false for what the decoder would drop: a number that an enum of proto2 lacks, and the byte order mark of a string in proto2.
+ * Returns false for what the decoder would drop: a number that an enum of proto2 lacks, and the byte order mark of a
+ * string in proto2.
  * @throws {ProblemError} if the field has a different type.
  */
 function fitsScalar(bytes: Uint8Array, span: WireSpan, field: Content): boolean {

@@ -1,4 +1,8 @@
-/** Finds the places at which a text is not a message of a type. The library stops at the first one, has no positions, and quotes values. */
+/**
+ * Finds the places at which a text is not a message of a type. The library stops at the first one, has no positions,
+ * and quotes values.
+ */
+
 import {
   type DescField,
   type DescMessage,
@@ -8,6 +12,7 @@ import {
   ScalarType,
 } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence, hasCustomJsonRepresentation } from '@bufbuild/protobuf/wkt';
+import { presentItems } from '../../base/collections';
 import type { ProblemList } from '../encode/editError';
 import { nearestName } from '../encode/nearestName';
 import { isNull, type MapNode, type TextNode } from '../encode/textNode';
@@ -116,7 +121,7 @@ export function findMessageProblems(
       const names = field.enum?.values.map(({ name }) => name);
       if (names) {
         problems.add('notInEnum', node, {
-          declared: [...names.slice(0, maxListed), ...(names.length > maxListed ? ['…'] : [])].join(', '),
+          declared: presentItems([...names.slice(0, maxListed), names.length > maxListed && '…']).join(', '),
         });
       } else if (field.scalar === ScalarType.STRING) {
         problems.add('wrongType', node, { expected: 'string' });

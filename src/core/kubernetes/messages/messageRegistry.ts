@@ -31,7 +31,8 @@ export function registryOf({ descriptors, digest }: MessageSchema): Registry {
   let registry = registries.get(digest);
   if (!registry) {
     const set = fromBinary(FileDescriptorSetSchema, descriptors);
-    // Types are found by their names. An import that is missing can be one that only defines options, such as gogo.proto.
+    // Types are found by their names. An import that is missing can be one that only defines options, such as
+    // gogo.proto.
     for (const file of set.file) {
       file.dependency = [];
     }

@@ -20,8 +20,8 @@ export type MessageTypeOf = (key: Uint8Array) => MessageType | undefined;
 const wildcard = '*';
 
 /**
- * Returns true if a key begins with a prefix, in which a `*` between slashes stands for any one segment. Vitess, for example, names the
- * type of a value at the end of its key.
+ * Returns true if a key begins with a prefix, in which a `*` between slashes stands for any one segment. Vitess, for
+ * example, names the type of a value at the end of its key.
  */
 export function matchesPrefix(key: Uint8Array, prefix: string): boolean {
   const wanted = prefix.split('/');

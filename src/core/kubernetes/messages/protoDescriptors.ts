@@ -1,6 +1,7 @@
 /**
- * Converts what protobufjs has parsed to descriptors. @bufbuild/protobuf has the standard JSON format, but no parser of `.proto` files.
- * It refuses the descriptors that protobufjs 7.6 makes itself, because they name the entry type of a map without its full path.
+ * Converts what protobufjs has parsed to descriptors. @bufbuild/protobuf has the standard JSON format, but no parser of
+ * `.proto` files. It refuses the descriptors that protobufjs 7.6 makes itself, because they name the entry type of a
+ * map without its full path.
  */
 import { create, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import {
@@ -24,8 +25,8 @@ type FieldInit = MessageInitShape<typeof FieldDescriptorProtoSchema>;
 const { Enum, MapField, Namespace, Service, Type } = protobuf;
 
 /**
- * Returns an encoded FileDescriptorSet with all messages and enums. It has a single file, in which packages are messages without fields:
- * that gives each type its full name, and needs no order of files.
+ * Returns an encoded FileDescriptorSet with all messages and enums. It has a single file, in which packages are
+ * messages without fields: that gives each type its full name, and needs no order of files.
  *
  * Fields whose type is in an import that was not found are omitted. Values that have them are then read-only.
  * @throws Error if the types are not valid.
@@ -44,7 +45,10 @@ export function descriptorsOf(root: protobuf.Root): Uint8Array {
   return toBinary(FileDescriptorSetSchema, create(FileDescriptorSetSchema, { file: [file] }));
 }
 
-/** Removes services, extensions and fields of unknown types. protobufjs refuses to resolve a type that is missing in any of them. */
+/**
+ * Removes services, extensions and fields of unknown types. protobufjs refuses to resolve a type that is missing in any
+ * of them.
+ */
 function removeUnused(namespace: protobuf.NamespaceBase): void {
   for (const each of [...namespace.nestedArray]) {
     if (each instanceof Namespace && !(each instanceof Service)) {
@@ -58,7 +62,9 @@ function removeUnused(namespace: protobuf.NamespaceBase): void {
       // The field of an extension is removed together with its declaration.
       if (!field.declaringField && !(scalarType(field.type) || namespace.lookup(field.type, [Type, Enum]))) {
         field.partOf?.remove(field);
-        namespace.fields[field.name] && namespace.remove(field);
+        if (namespace.fields[field.name]) {
+          namespace.remove(field);
+        }
       }
     }
   }

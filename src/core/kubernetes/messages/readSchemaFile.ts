@@ -24,12 +24,13 @@ export interface SchemaFile {
 }
 
 /**
- * Reads a `.proto` file with its imports, or any other file as a descriptor set (`protoc --include_imports --descriptor_set_out`, or
- * `buf build`). Imports are relative to a root that the file does not name, so they are searched in its folder and in all folders above it.
+ * Reads a `.proto` file with its imports, or any other file as a descriptor set
+ * (`protoc --include_imports --descriptor_set_out`, or `buf build`). Imports are relative to a root that the file does
+ * not name, so they are searched in its folder and in all folders above it.
  *
  * @param path absolute, or beginning with `~/`.
- * @throws EtcdscopeError `file.unreadable` with `file: 'protobuf'`, the `path`, and as `reason` that of `readRegularFile`, `notProto` with
- * the `line` if it is known, or `notDescriptors`.
+ * @throws EtcdscopeError `file.unreadable` with `file: 'protobuf'`, the `path`, and as `reason` that of
+ * `readRegularFile`, `notProto` with the `line` if it is known, or `notDescriptors`.
  */
 export async function readSchemaFile(path: string): Promise<SchemaFile> {
   const isProto = path.endsWith('.proto');

@@ -1,4 +1,6 @@
-/** Plain JSON is that of other programs than Kubernetes. If it is stored on one line, its document shows it on several. */
+/**
+ * Plain JSON is that of other programs than Kubernetes. If it is stored on one line, its document shows it on several.
+ */
 
 import { createScanner } from 'jsonc-parser';
 import type { DecodedValue } from '../decodedValue';
@@ -10,21 +12,26 @@ const maxGrowth = 16;
 const maxFormattedLength = 8 * 1024 * 1024;
 const indentation = '  ';
 
-/** Returns the text of valid JSON that is not a Kubernetes object; undefined for other values, and for very long ones. */
+/**
+ * Returns the text of valid JSON that is not a Kubernetes object; undefined for other values, and for very long ones.
+ */
 export function findPlainJson({ format, apiVersion, kind, text = '' }: DecodedValue): string | undefined {
   const isObject = apiVersion !== undefined && kind !== undefined;
   return format === 'json' && !isObject && text.length <= maxLength ? text : undefined;
 }
 
-/** Returns the text of plain JSON that is stored on one line. JSON with several lines already has the layout of its author. */
+/**
+ * Returns the text of plain JSON that is stored on one line. JSON with several lines already has the layout of its
+ * author.
+ */
 export function findOneLineJson(decoded: DecodedValue): string | undefined {
   const text = findPlainJson(decoded);
   return text === undefined || /[\r\n]/.test(text.trim()) ? undefined : text;
 }
 
 /**
- * Returns JSON with one field or element in each line. Only whitespace changes, so numbers, escapes and duplicate names stay as they
- * are written. The formatter of jsonc-parser is not used, because applying its edits takes quadratic time.
+ * Returns JSON with one field or element in each line. Only whitespace changes, so numbers, escapes and duplicate names
+ * stay as they are written. The formatter of jsonc-parser is not used, because applying its edits takes quadratic time.
  * @param validText Can begin with a byte order mark.
  * @returns undefined if the result would be too long.
  */
@@ -60,7 +67,10 @@ export function formatOneLineJson(decoded: DecodedValue): string | undefined {
   return text && formatJson(text);
 }
 
-/** Returns a function that translates positions in JSON to those in its formatted text. Call it with ascending positions. */
+/**
+ * Returns a function that translates positions in JSON to those in its formatted text. Call it with ascending
+ * positions.
+ */
 export function followPositions(stored: string, formatted: string): (position: number) => number {
   let inStored = 0;
   let inFormatted = 0;

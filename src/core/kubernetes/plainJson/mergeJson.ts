@@ -14,8 +14,9 @@ type Fields = ReadonlyMap<string, WrittenMember>;
 type FieldPaths = Record<keyof ChangedFields, (readonly string[])[]>;
 
 /**
- * Applies the changes from `before` to `mine` to `theirs`, field by field. A list counts as one field, because nothing identifies its
- * elements, and so does an object with a duplicate name. Values are compared as they are written: for many programs, 1.0 is not 1.
+ * Applies the changes from `before` to `mine` to `theirs`, field by field. A list counts as one field, because nothing
+ * identifies its elements, and so does an object with a duplicate name. Values are compared as they are written: for
+ * many programs, 1.0 is not 1.
  * @param before Valid JSON, as are the others.
  * @returns undefined if both have changed a value that counts as one field as a whole.
  */

@@ -19,12 +19,15 @@ interface Gaps {
   readonly closing: string;
 }
 
-/** Maximum number of characters of whitespace that is repeated for new members. A value could otherwise grow without a limit. */
+/**
+ * Maximum number of characters of whitespace that is repeated for new members. A value could otherwise grow without a
+ * limit.
+ */
 const maxGap = 128;
 
 /**
- * Returns the content of `edited` with the whitespace of `stored`. Values that have not changed keep their bytes, and new ones get the
- * style of their neighbors. Returns `stored` if the two differ only in whitespace.
+ * Returns the content of `edited` with the whitespace of `stored`. Values that have not changed keep their bytes, and
+ * new ones get the style of their neighbors. Returns `stored` if the two differ only in whitespace.
  * @param stored Valid JSON, as is `edited`. Both can begin with a byte order mark.
  */
 export function writeJsonLike(stored: string, edited: string): string {
@@ -108,7 +111,10 @@ function findMargin(gap: string): string | undefined {
   return gap.length <= maxGap ? /(?:\r\n?|\n)[ \t]*$/.exec(gap)?.[0] : undefined;
 }
 
-/** Returns the former state of each member: an equal member, or else a remaining one with the same name. Each is used once. */
+/**
+ * Returns the former state of each member: an equal member, or else a remaining one with the same name. Each is used
+ * once.
+ */
 function matchMembers(
   former: readonly WrittenMember[],
   { members }: WrittenValue,

@@ -1,4 +1,7 @@
-/** JSON as it is written. Nothing is converted to a JavaScript value, which would round numbers, reorder names and drop duplicates. */
+/**
+ * JSON as it is written. Nothing is converted to a JavaScript value, which would round numbers, reorder names and drop
+ * duplicates.
+ */
 
 import { getOrCreate } from '../../base/collections';
 import { nodesOfJson } from '../encode/jsonText';

@@ -227,7 +227,8 @@ class Decoder {
   private readField(field: FieldType, wire: number, object: MutableObject): void {
     const { name } = field;
     if (field.type === 'string' && field.shape === 'single' && wire === wireType.bytes) {
-      // The most common fields by far, and most of them are empty. They cannot contain unknown fields, so no path is kept.
+      // The most common fields by far, and most of them are empty. They cannot contain unknown fields, so no path is
+      // kept.
       const text = this.reader.text();
       if (text !== '' || !field.omitsZero) {
         object[name] = text;
@@ -404,7 +405,10 @@ class Decoder {
     return text;
   }
 
-  /** Narrows the reader to the length-delimited content that follows. Returns the previous end, which the caller must restore. */
+  /**
+   * Narrows the reader to the length-delimited content that follows. Returns the previous end, which the caller must
+   * restore.
+   */
   private enter(wire: number): number {
     const reader = this.reader;
     expectWireType(wire, wireType.bytes, reader);

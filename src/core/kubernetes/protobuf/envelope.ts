@@ -2,7 +2,9 @@ import { startsWithBytes } from '../../base/bytes';
 import { type Problem, ProblemError } from '../problem';
 import { WireReader, wireType } from './wireReader';
 
-/** `k8s\0`. Every protobuf value of the API server begins with it (k8s.io/apimachinery, runtime/serializer/protobuf). */
+/**
+ * `k8s\0`. Every protobuf value of the API server begins with it (k8s.io/apimachinery, runtime/serializer/protobuf).
+ */
 const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 
 /** The envelope that the API server writes around each object: runtime.Unknown. */
@@ -98,7 +100,10 @@ export function readerOfMessage(value: Uint8Array): WireReader {
 
 type TypeMeta = Partial<Pick<Envelope, 'apiVersion' | 'kind'>>;
 
-/** The last types, by their length in bytes. A cluster has few of them, and comparing one is faster than making its strings. */
+/**
+ * The last types, by their length in bytes. A cluster has few of them, and comparing one is faster than making its
+ * strings.
+ */
 const recentTypes: ({ readonly bytes: Uint8Array; readonly type: TypeMeta } | undefined)[] = Array.from({
   length: 100,
 });

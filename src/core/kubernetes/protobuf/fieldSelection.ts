@@ -17,8 +17,9 @@ export const skippedField: FieldType = {
 };
 
 /**
- * A path has the names of JSON with dots between them. It leads through lists, as `spec.containers.name` does, and selects everything below
- * its end. A map is always selected as a whole. Keep a selection in a constant, because it remembers the types that it has narrowed.
+ * A path has the names of JSON with dots between them. It leads through lists, as `spec.containers.name` does, and
+ * selects everything below its end. A map is always selected as a whole. Keep a selection in a constant, because it
+ * remembers the types that it has narrowed.
  */
 export class FieldSelection {
   static readonly all = new FieldSelection(true, new Map());

@@ -1,6 +1,6 @@
 /**
- * Checks a message without building its object. It accepts only what an API server writes. For anything else, the decoder decides, so the two
- * need to agree only about what is intact.
+ * Checks a message without building its object. It accepts only what an API server writes. For anything else, the
+ * decoder decides, so the two need to agree only about what is intact.
  */
 import { latin1FromBytes } from '../../base/bytes';
 import { maxNesting } from '../problem';
@@ -15,7 +15,10 @@ const maxDepth = maxNesting / 2;
 /** `structure` omits embedded JSON, whose errors affect no other field. */
 export type Check = 'structure' | 'everything';
 
-/** What follows a tag. It is an enum, because the bundle then has numbers in the loop that reads every field of a cluster. */
+/**
+ * What follows a tag. It is an enum, because the bundle then has numbers in the loop that reads every field of a
+ * cluster.
+ */
 enum Rule {
   Refuse,
   Bytes,
@@ -263,8 +266,8 @@ function fieldSetPattern(depth: number): string {
 }
 
 /**
- * Returns true for JSON of only nested objects, as in managedFields (metav1.FieldsV1), whose names escape nothing but quotes. These are half
- * of a cluster's bytes, and an expression reads them in two thirds of the time of a loop.
+ * Returns true for JSON of only nested objects, as in managedFields (metav1.FieldsV1), whose names escape nothing but
+ * quotes. These are half of a cluster's bytes, and an expression reads them in two thirds of the time of a loop.
  */
 function isFieldSet(bytes: Uint8Array, start: number, end: number): boolean {
   return end - start <= maxFieldSetBytes && fieldSet.test(latin1FromBytes(bytes.subarray(start, end)));

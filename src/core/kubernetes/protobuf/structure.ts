@@ -106,7 +106,9 @@ function lookAt(bytes: Uint8Array, start: number, end: number, depth: number, bu
   return { wire: 'bytes', bytes: content } as const;
 }
 
-/** Returns true for bytes that text never contains: control characters other than tab, line feed and carriage return. */
+/**
+ * Returns true for bytes that text never contains: control characters other than tab, line feed and carriage return.
+ */
 function isControl(byte: number): boolean {
   return byte < 0x20 ? byte !== 0x09 && byte !== 0x0a && byte !== 0x0d : byte === 0x7f;
 }

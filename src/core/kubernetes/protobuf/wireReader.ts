@@ -5,7 +5,9 @@ export const wireType = { varint: 0, fixed64: 1, bytes: 2, startGroup: 3, endGro
 
 /** Maximum length in bytes of strings that are checked byte by byte, which is faster than a call to the runtime. */
 const shortText = 64;
-/** The bytes that are converted to text together. Each short string is a part of such a text, and keeps it in memory. */
+/**
+ * The bytes that are converted to text together. Each short string is a part of such a text, and keeps it in memory.
+ */
 const textWindow = 512;
 const maxGroupNesting = 100;
 
@@ -213,7 +215,9 @@ export class WireReader {
   }
 }
 
-/** Calls `visit` for each field, and skips those for which it returns false. Returns false if the message is malformed. */
+/**
+ * Calls `visit` for each field, and skips those for which it returns false. Returns false if the message is malformed.
+ */
 export function readFields(reader: WireReader, start: number, end: number, visit: (tag: number) => boolean): boolean {
   reader.narrow(start, end);
   try {

@@ -99,7 +99,10 @@ export function kindOfResource(resource: string): string | undefined {
   return knownResources.get(resource);
 }
 
-/** Returns a kind with its group if it has the name of a built-in one, as kubectl takes it: `Service.serving.knative.dev`. */
+/**
+ * Returns a kind with its group if it has the name of a built-in one, as kubectl takes it:
+ * `Service.serving.knative.dev`.
+ */
 export function distinctKind(kind: string, group: string | undefined): string {
   return group === undefined || (knownKinds.get(kind)?.groups.includes(group) ?? true) ? kind : `${kind}.${group}`;
 }

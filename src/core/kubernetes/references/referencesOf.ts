@@ -132,7 +132,10 @@ class ReferenceCollector {
     }
   }
 
-  /** Returns true for fields that contain no names of objects: managedFields, and the user data of a Secret or ConfigMap. */
+  /**
+   * Returns true for fields that contain no names of objects: managedFields, and the user data of a Secret or
+   * ConfigMap.
+   */
   private isOpaque(field: string): boolean {
     return (
       field === 'managedFields' ||

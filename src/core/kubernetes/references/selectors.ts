@@ -1,6 +1,9 @@
 import { childOf, type JsonObject, type JsonValue, listAt, objectAt, textAt } from '../json';
 
-/** Returns true if a label selector (k8s.io/apimachinery, metav1.LabelSelector) matches labels. An empty selector matches all. */
+/**
+ * Returns true if a label selector (k8s.io/apimachinery, metav1.LabelSelector) matches labels. An empty selector
+ * matches all.
+ */
 export function matchesSelector(selector: JsonValue | undefined, labels: JsonValue | undefined): boolean {
   return (
     Object.entries(objectAt(selector, 'matchLabels')).every(([name, value]) => childOf(labels, name) === value) &&
@@ -15,7 +18,10 @@ export function matchesSelector(selector: JsonValue | undefined, labels: JsonVal
 
 const requirement = /^(!?)\s*(\w[\w./-]*)\s*(?:(==?|!=)\s*([\w.-]*)|\s(in|notin)\s*\(([\w.,\s-]*)\))?$/;
 
-/** Reads the `-l` of kubectl, such as `app=web,tier notin (db),!canary`, for {@link matchesSelector}. Returns undefined if it is not valid. */
+/**
+ * Reads the `-l` of kubectl, such as `app=web,tier notin (db),!canary`, for {@link matchesSelector}. Returns undefined
+ * if it is not valid.
+ */
 export function parseLabelSelector(text: string): JsonObject | undefined {
   const matchExpressions: JsonObject[] = [];
   for (const part of text.split(/,(?![^(]*\))/)) {
@@ -25,7 +31,8 @@ export function parseLabelSelector(text: string): JsonObject | undefined {
       return undefined;
     }
     const isNegated = negation === '!' || sign === '!=' || word === 'notin';
-    const [positive, negative] = values ? ['In', 'NotIn'] : ['Exists', 'DoesNotExist'];
+    const positive = values ? 'In' : 'Exists';
+    const negative = values ? 'NotIn' : 'DoesNotExist';
     matchExpressions.push({ key, operator: isNegated ? negative : positive, values: values ?? [] });
   }
   return { matchExpressions };

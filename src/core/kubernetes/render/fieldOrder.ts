@@ -36,7 +36,8 @@ function compareNumbers(a: string, b: string, index: number): number {
   const right = digitsFrom(b, index);
   // A zero is significant only after a nonzero digit.
   const first = /[1-9]/.test(a.slice(start, index)) ? 0 : undefined;
-  const [leftNumber, rightNumber] = [left.slice(first ?? zerosOf(left)), right.slice(first ?? zerosOf(right))];
+  const leftNumber = left.slice(first ?? zerosOf(left));
+  const rightNumber = right.slice(first ?? zerosOf(right));
   // Compared as strings, because names can have a million digits.
   if (leftNumber.length !== rightNumber.length) {
     return leftNumber.length - rightNumber.length;

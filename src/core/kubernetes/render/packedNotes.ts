@@ -16,7 +16,10 @@ export function explainPackedFields(object: JsonValue | undefined): readonly str
   return textAt(object, 'kind') === 'RangeAllocation' ? explainAllocation(object) : [];
 }
 
-/** `data` is one big-endian number, whose lowest bit is the first item. Source: Kubernetes, pkg/registry/core/service/allocator. */
+/**
+ * `data` is one big-endian number, whose lowest bit is the first item. Source: Kubernetes,
+ * pkg/registry/core/service/allocator.
+ */
 function explainAllocation(allocation: JsonValue | undefined): readonly string[] {
   const bitmap = Buffer.from(textAt(allocation, 'data') ?? '', 'base64').reverse();
   if (bitmap.length > maxBitmap) {

@@ -6,8 +6,8 @@ import type { EtcdPrefixes } from '../registryPath';
 import { writeYaml } from './writeYaml';
 
 /**
- * Returns a YAML document with the text of a key and its decoded value, and without a line feed at its end. If the value is packed, the
- * document says in what.
+ * Returns a YAML document with the text of a key and its decoded value, and without a line feed at its end. If the
+ * value is packed, the document says in what.
  */
 export function renderEntry(key: string, value: Uint8Array, etcdPrefixes: EtcdPrefixes): string {
   const { object, text, layers } = decodeContent(bytesFromText(key), value, etcdPrefixes);

@@ -30,7 +30,10 @@ export function writeYaml(
   return Array.isArray(value) && value.length > 0 ? sequence(value, 0, '') : inline(value, 0);
 }
 
-/** Writes an object. `first` replaces the indentation of the first line: it is empty if the line already begins with a dash. */
+/**
+ * Writes an object. `first` replaces the indentation of the first line: it is empty if the line already begins with a
+ * dash.
+ */
 function mapping(object: JsonObject, keys: readonly string[], indent: number, first: string): string {
   const padding = ' '.repeat(indent);
   let text = '';
@@ -106,7 +109,10 @@ function inline(value: JsonValue, blockIndent: number): string {
   }
 }
 
-/** Without a point or an exponent, -0 would be read as 0, and a large floating-point number as an integer with different digits. */
+/**
+ * Without a point or an exponent, -0 would be read as 0, and a large floating-point number as an integer with different
+ * digits.
+ */
 function numberText(value: number): string {
   if (Number.isNaN(value)) {
     return '.nan';
@@ -146,7 +152,9 @@ function flow(value: JsonValue): string {
  */
 const maxIndentation = 8 * 1024 * 1024;
 
-/** The indentation that remains for the current document. Documents are written one after the other, never interleaved. */
+/**
+ * The indentation that remains for the current document. Documents are written one after the other, never interleaved.
+ */
 let left = maxIndentation;
 
 export function beginDocument(): void {

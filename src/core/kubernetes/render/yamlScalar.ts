@@ -27,7 +27,10 @@ const timestamp = /^\d{4}-\d{1,2}-\d{1,2}(?:[Tt ]\d{1,2}:\d{1,2}:\d{1,2}(?:\.\d*
 const sexagesimal = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 /** What a string without quotes cannot begin with, end with or contain. */
 const notPlain = /^[#,[\]{}&*!|>'"%@`]|^[-?:](?:\s|$)|:(?:\s|$)|\s#|^---|^\.\.\.|^\s|\s$/;
-/** Line breaks other than the line feed, control characters, lone surrogates, the byte order mark, and what reorders the text after it. */
+/**
+ * Line breaks other than the line feed, control characters, lone surrogates, the byte order mark, and what reorders the
+ * text after it.
+ */
 const needsEscapes = /[^\P{Cc}\t\n]|[\p{Cs}\p{Zl}\p{Zp}\ufeff\ufffe\uffff\u202a-\u202e\u2066-\u2069]/u;
 
 /** Returns a string on one line. Also used for keys. */

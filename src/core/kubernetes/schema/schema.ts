@@ -1,6 +1,6 @@
 /**
- * The API messages of Kubernetes and OpenShift, read from the generated tables on first use, message by message: opening an object
- * reads only the few messages that it consists of.
+ * The API messages of Kubernetes and OpenShift, read from the generated tables on first use, message by message:
+ * opening an object reads only the few messages that it consists of.
  *
  * The table is a text with one fact per line:
  *

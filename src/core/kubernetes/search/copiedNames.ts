@@ -5,12 +5,14 @@ import { parseJson } from '../parseJson';
 
 const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** The maximum length of all annotations of an object together (k8s.io/apimachinery, pkg/api/validation/objectmeta.go). */
+/**
+ * The maximum length of all annotations of an object together (k8s.io/apimachinery, pkg/api/validation/objectmeta.go).
+ */
 const maxCopy = 256 * 1024;
 
 /**
- * Returns where the YAML of an object repeats its name and namespace: in the annotation in which `kubectl apply` keeps a copy of the
- * object.
+ * Returns where the YAML of an object repeats its name and namespace: in the annotation in which `kubectl apply` keeps
+ * a copy of the object.
  */
 export function copiedNames(yaml: string, object: JsonValue | undefined): readonly TextRange[] {
   const copy = textAt(object, 'metadata', 'annotations', lastApplied)?.trimEnd() ?? '';

@@ -38,7 +38,10 @@ const maxMatches = 1000;
 /** Characters before and after a match in a long line. */
 const before = 40;
 const after = 200;
-/** Finds the lines that match a query. The letters of a text query match in upper and lower case, unless it says otherwise. */
+/**
+ * Finds the lines that match a query. The letters of a text query match in upper and lower case, unless it says
+ * otherwise.
+ */
 export class LineMatcher {
   private readonly matchesIn: ReturnType<typeof textMatches>;
 
@@ -73,7 +76,9 @@ export class LineMatcher {
   private linesIn(searched: SearchedText): FoundLines {
     const { text } = searched;
     const lines: FoundLine[] = [];
-    let [count, line, lineStart] = [0, 0, 0];
+    let count = 0;
+    let line = 0;
+    let lineStart = 0;
     for (const { start: index, end: matchEnd } of this.locateMatches(searched)) {
       count++;
       if (count === maxMatches) {

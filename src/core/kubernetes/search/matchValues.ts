@@ -31,8 +31,8 @@ export interface MatchLimits {
 }
 
 /**
- * Searches the text that a document shows for each value, see `textOfContent`. Also searches the decoded data of Secrets, which can be packed
- * again. Returns no lines of values that contain a Secret.
+ * Searches the text that a document shows for each value, see `textOfContent`. Also searches the decoded data of
+ * Secrets, which can be packed again. Returns no lines of values that contain a Secret.
  * @returns a result for each value; undefined if it takes too long to search it, or one of those before it.
  * @throws EtcdscopeError `search.badPattern`.
  */
@@ -62,7 +62,10 @@ export function matchValues(
   });
 }
 
-/** Together, the contents of packed values are not larger than the limit: a hundred bytes can be the most that is searched at once. */
+/**
+ * Together, the contents of packed values are not larger than the limit: a hundred bytes can be the most that is
+ * searched at once.
+ */
 function decodeAll(values: readonly Uint8Array[], query: ValueQuery, maxUnpacked: number): readonly DecodedValue[] {
   let left = maxUnpacked;
   return values.map(value => {
@@ -76,7 +79,10 @@ const fieldsOfQueries = new WeakMap<ValueQuery, FieldSelection>();
 /** A path can have any length. Everything below this many of its names is decoded. */
 const maxSelectedDepth = 16;
 
-/** Returns the path of a query in an object, if that shows that it does not match. Only a match requires the whole object, for its lines. */
+/**
+ * Returns the path of a query in an object, if that shows that it does not match. Only a match requires the whole
+ * object, for its lines.
+ */
 function withoutMatch(value: Uint8Array, query: ValueQuery): DecodedValue | undefined {
   if (query.kind !== 'field' || !hasEnvelope(value)) {
     return undefined;
@@ -115,13 +121,19 @@ function matchTexts(
   );
 }
 
-/** Returns the JSON objects that a program has stored in fields of its JSON. Go writes bytes in base64, in which `{"` is `eyJ`. */
+/**
+ * Returns the JSON objects that a program has stored in fields of its JSON. Go writes bytes in base64, in which `{"` is
+ * `eyJ`.
+ */
 function embeddedJsonOf({ format, kind, text = '' }: DecodedValue): readonly Uint8Array[] {
   const strings = format === 'json' && kind === undefined ? text.matchAll(/"(eyJ[A-Za-z0-9+/]*={0,2})"/g) : [];
   return Array.from(strings, ([, encoded = '']) => Buffer.from(encoded, 'base64'));
 }
 
-/** Returns the decoded data of a Secret or of base64 in JSON, and what is packed in it; empty for other values, and undefined if it is too large. */
+/**
+ * Returns the decoded data of a Secret or of base64 in JSON, and what is packed in it; empty for other values, and
+ * undefined if it is too large.
+ */
 function textOfSecret(decoded: DecodedValue, maxUnpacked: number): string | undefined {
   const data = [...secretDataOf(decoded).map(([, bytes]) => bytes), ...embeddedJsonOf(decoded)];
   const texts = packedTextsOf(data, maxUnpacked).map(
@@ -149,7 +161,8 @@ function matchFields(
     return foundLines(found, () => linesInJson(textOfContent(decoded), found));
   }
   const lines: FoundLine[] = [];
-  let [count, start] = [0, 0];
+  let count = 0;
+  let start = 0;
   for (const document of text.split(/^(?=---\s)/m)) {
     if (mayHaveField(document, query.path)) {
       const relevant = relevantLines(document, query.path);
@@ -206,8 +219,8 @@ function linesInText(text: string, places: readonly FieldPlace[], found: readonl
 }
 
 /**
- * Returns the lines of the first fields in the document of an object: those of marks that are rendered in their places, which is hundreds
- * of times faster than parsing the YAML.
+ * Returns the lines of the first fields in the document of an object: those of marks that are rendered in their places,
+ * which is hundreds of times faster than parsing the YAML.
  */
 function linesInDocument(decoded: DecodedValue, found: readonly FoundField[]): readonly number[] {
   const fields = found.slice(0, maxLines);
@@ -235,8 +248,9 @@ const beginsField = /^([\w./-]+):(?:\s|$)/;
 const isInside = /^(?:\s|$)/;
 
 /**
- * Returns a YAML text with only the fields of the outermost object that a path can begin with, because parsing the others would take almost
- * all of the time. The others become empty lines, so that the rest keeps its line numbers. Returns a text in any other layout unchanged.
+ * Returns a YAML text with only the fields of the outermost object that a path can begin with, because parsing the
+ * others would take almost all of the time. The others become empty lines, so that the rest keeps its line numbers.
+ * Returns a text in any other layout unchanged.
  */
 function relevantLines(text: string, path: readonly string[]): string {
   // Names can contain dots.

@@ -1,4 +1,5 @@
 /** Reads a search as kubectl would read its arguments: `svc`, `cm app-config`, `deploy/web -n shop`. */
+import { presentItems } from '../../base/collections';
 import { pluralOf } from '../references/objectKinds';
 import { knownResources, type RegistryKey } from '../registryPath';
 
@@ -95,6 +96,6 @@ function readingOf(words: readonly string[], index: number): KindReading {
     isKindOf: ({ resource, group = '' }) =>
       kinds.some(each => each.resources.includes(resource) && group.startsWith(each.group) && each.groups.test(group)),
     isBuiltIn: kinds.some(({ resources }) => resources.some(resource => builtInResources.has(resource))),
-    otherWords: [...words.filter((_, at) => at !== index), ...(name.length > 0 ? [name.join('/')] : [])],
+    otherWords: presentItems([...words.filter((_, at) => at !== index), name.length > 0 && name.join('/')]),
   };
 }

@@ -11,7 +11,8 @@ export interface Replacement {
 
 /**
  * Returns what to replace in a text so that all matches of a query are replaced.
- * @param replacement for a regular expression, `$1` is the text of its first group, `$&` that of the whole match, and `$$` a dollar sign.
+ * @param replacement for a regular expression, `$1` is the text of its first group, `$&` that of the whole match, and
+ * `$$` a dollar sign.
  * @param maxMilliseconds the time for a regular expression.
  * @returns undefined if it takes longer.
  * @throws EtcdscopeError `search.badPattern`.

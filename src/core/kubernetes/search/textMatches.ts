@@ -14,15 +14,18 @@ export interface TextMatch {
 
 /** Texts that are meant as JSON. Backslashes mean something else in most other texts. */
 const beginsJson = /^\s*(?:\{\s*"|\[\s*[{"])/;
-/** Escapes of characters that can be in a line. Pairs of backslashes are included, so that the second one does not begin an escape. */
+/**
+ * Escapes of characters that can be in a line. Pairs of backslashes are included, so that the second one does not begin
+ * an escape.
+ */
 const escapes = /\\(?:(["\\/])|u([0-9a-f]{4}))/gi;
 
 /** A replacement uses one query for each of its values. */
 const patterns = new WeakMap<TextQuery, RegExp>();
 
 /**
- * Returns all matches of a query that are not empty, in order. In JSON, a query finds the text as it is written, and also the characters
- * that it represents: many programs write `/` as `\/`, and letters beyond ASCII as `\u6771`.
+ * Returns all matches of a query that are not empty, in order. In JSON, a query finds the text as it is written, and
+ * also the characters that it represents: many programs write `/` as `\/`, and letters beyond ASCII as `\u6771`.
  * @throws EtcdscopeError `search.badPattern`.
  */
 export function textMatches(query: TextQuery): (text: string) => Iterable<TextMatch> {
@@ -69,7 +72,8 @@ function withoutEscapes(written: string): Unescaped | undefined {
 
 /** Returns the matches in the characters that a text represents, where it is written. */
 function* represented(written: string, { text, places }: Unescaped, pattern: RegExp): Generator<TextMatch, undefined> {
-  let [next, added] = [0, 0];
+  let next = 0;
+  let added = 0;
   const writtenAt = (position: number) => {
     for (let place = places[next]; place && place.at < position; place = places[++next]) {
       added = place.added;
@@ -88,7 +92,8 @@ function* merged(
   first: Iterator<TextMatch, undefined>,
   second: Iterator<TextMatch, undefined>,
 ): Generator<TextMatch, undefined> {
-  let [a, b] = [first.next().value, second.next().value];
+  let a = first.next().value;
+  let b = second.next().value;
   let end = 0;
   while (a || b) {
     const isFirst = a !== undefined && (b === undefined || a.start <= b.start);

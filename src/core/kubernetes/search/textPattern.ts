@@ -3,7 +3,8 @@ import { EtcdscopeError } from '../../base/errors';
 import type { TextQuery } from './valueQuery';
 
 /**
- * Returns the pattern for all matches of a query. Letters match in upper and lower case, unless the query says otherwise.
+ * Returns the pattern for all matches of a query. Letters match in upper and lower case, unless the query says
+ * otherwise.
  * @throws EtcdscopeError `search.badPattern` with the fact `reason`.
  */
 export function patternOf({ kind, text, isCaseSensitive = false }: TextQuery): RegExp {
@@ -21,8 +22,8 @@ const context = createContext({ job: undefined });
 const script = new Script('job()');
 
 /**
- * Runs a job that uses an expression of the user, and returns undefined if it takes too long: some take years for a text of a hundred
- * characters. Node can only stop what runs in a context of its own.
+ * Runs a job that uses an expression of the user, and returns undefined if it takes too long: some take years for a
+ * text of a hundred characters. Node can only stop what runs in a context of its own.
  */
 export function withTimeLimit<Result>(job: () => Result, maxMilliseconds: number): Result | undefined {
   context.job = job;

@@ -60,7 +60,10 @@ export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem
   );
 }
 
-/** Values that are rarely meant literally. They require quotes, because "nothing was found" would be taken for the answer. */
+/**
+ * Values that are rarely meant literally. They require quotes, because "nothing was found" would be taken for the
+ * answer.
+ */
 const doubtfulValues: readonly (readonly [RegExp, ConditionProblem])[] = [
   [/\s(and|or)\s|&&|\|\||, ?[\w./-]+ ?[=!<>~]/i, 'combined'],
   // A single `*` is a usual value in the rules of a Role.
@@ -80,7 +83,10 @@ export interface FoundField {
   readonly value: JsonValue;
 }
 
-/** Returns the fields at the path of a query that fulfil its condition. A field that does not exist fulfils none, not even `!=`. */
+/**
+ * Returns the fields at the path of a query that fulfil its condition. A field that does not exist fulfils none, not
+ * even `!=`.
+ */
 export function fieldsThatMatch(object: JsonValue, { path, operator, value }: FieldQuery): readonly FoundField[] {
   return fieldsAt(object, path, []).filter(field => matches(field.value, operator, value));
 }

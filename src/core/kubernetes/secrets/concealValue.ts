@@ -1,4 +1,7 @@
-/** Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as secret. */
+/**
+ * Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as
+ * secret.
+ */
 
 import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../../base/bytes';
 import { readAtRestNames } from '../atRest/atRestNames';
@@ -27,7 +30,9 @@ export interface ConcealOptions {
   readonly hidesOpaque?: boolean;
   /** True to judge `last-applied-configuration` and `binaryData` by their content, instead of always hiding them. */
   readonly judgesCopies?: boolean;
-  /** The maximum size in bytes of the value, and of all that is unpacked from it. What is larger is hidden as a whole. */
+  /**
+   * The maximum size in bytes of the value, and of all that is unpacked from it. What is larger is hidden as a whole.
+   */
   readonly maxSize?: number;
   /** Receives the secrets that are hidden, so that the caller can hide their copies elsewhere. */
   readonly copies?: SecretCopies;
@@ -45,9 +50,10 @@ const publicFields = new Set(['apiVersion', 'kind', 'type', 'immutable']);
 const secretFields = new Set(['binaryData', lastApplied]);
 
 /**
- * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`, fields, variables and
- * keys whose names indicate a secret, texts that contain one (also in base64, compressed or as JSON), their copies, and all bytes that are not
- * text. Objects come back as JSON, unless nothing in them is hidden. An encrypted value keeps only its label. Never throws.
+ * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`,
+ * fields, variables and keys whose names indicate a secret, texts that contain one (also in base64, compressed or as
+ * JSON), their copies, and all bytes that are not text. Objects come back as JSON, unless nothing in them is hidden. An
+ * encrypted value keeps only its label. Never throws.
  */
 export function concealValue(
   key: Uint8Array,
@@ -92,7 +98,10 @@ export function concealValue(
   return isWhole && judge.hidden === 0 ? value : bytesFromText(writeJson(concealed));
 }
 
-/** Returns true if a text or an object has something that {@link concealValue} would hide for what it is or how it is named. */
+/**
+ * Returns true if a text or an object has something that {@link concealValue} would hide for what it is or how it is
+ * named.
+ */
 export function hasSecret(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes, maxSize?: number): boolean {
   let isFound = false;
   const replacement = () => {
@@ -122,8 +131,8 @@ interface Place {
 const outside: Place = { isKubernetes: false, depth: 0, name: '' };
 
 /**
- * What is hidden below a field. `object`: everything except what identifies the object. `metadata`: the annotations. `base64`: everything,
- * after decoding it like the data of a Secret.
+ * What is hidden below a field. `object`: everything except what identifies the object. `metadata`: the annotations.
+ * `base64`: everything, after decoding it like the data of a Secret.
  */
 type Secrecy = 'none' | 'object' | 'metadata' | 'base64' | 'all';
 
@@ -132,7 +141,10 @@ class Judge {
   /** The number of parts that were hidden. */
   hidden = 0;
   private readonly own = new SecretCopies();
-  /** The bytes that can still be unpacked. Slow checks count as some bytes. Once it is used up, all further texts are hidden. */
+  /**
+   * The bytes that can still be unpacked. Slow checks count as some bytes. Once it is used up, all further texts are
+   * hidden.
+   */
   private budget: number;
 
   constructor(
@@ -184,7 +196,10 @@ class Judge {
     return value.map((item, index) => this.value(item, place, isSecret(index) ? 'all' : 'none'));
   }
 
-  /** Returns a text that no name marks as secret, without the secrets in it. Returns undefined if it must be hidden as a whole. */
+  /**
+   * Returns a text that no name marks as secret, without the secrets in it. Returns undefined if it must be hidden as a
+   * whole.
+   */
   text(text: string, place: Place): string | undefined {
     if (text.length < minSecretText) {
       return text;
@@ -214,7 +229,10 @@ class Judge {
     return this.options.hidesOpaque ? replaceOpaque(withoutCopies, place.name, hide) : withoutCopies;
   }
 
-  /** Returns the name of a field, or a replacement if it is a copy of a secret, a URL with a password, or a token in a map of secrets. */
+  /**
+   * Returns the name of a field, or a replacement if it is a copy of a secret, a URL with a password, or a token in a
+   * map of secrets.
+   */
   private name(name: string, secrecy: Secrecy): string {
     const isSecret = name.includes('://') ? hasCredential(name) : secrecy === 'all' && looksRandom(name);
     return isSecret || this.own.isIn(name) ? this.hide(bytesFromText(name)) : name;
@@ -285,7 +303,8 @@ class Judge {
 /** Characters. No shorter text has both a name and a value. */
 const minSecretText = 4;
 /** What is taken from the budget for a word that can be a token, and for a text that is unpacked. */
-const [costOfWord, minCostOfUnpacking] = [32, 256];
+const costOfWord = 32;
+const minCostOfUnpacking = 256;
 /** A longer list of secrets is replaced as a whole. */
 const maxListed = 100;
 

@@ -1,4 +1,7 @@
-/** Finds credentials in a text by their formats and by the names before them. Each pattern takes time in proportion to the text. */
+/**
+ * Finds credentials in a text by their formats and by the names before them. Each pattern takes time in proportion to
+ * the text.
+ */
 import { isSecretName, refersToSecret } from './secretNames';
 import { isVendorToken } from './vendorTokens';
 
@@ -15,7 +18,8 @@ const formats: readonly RegExp[] = [
   // A JSON Web Token (RFC 7519), and the header Authorization.
   /(?<![\w-])(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)/g,
   /\b(?:Bearer|(?:Basic|bearer)(?! [a-z]+\b(?![+/=.-]\w))) ([\w+/=.-]{8,})/g,
-  // A bootstrap token of Kubernetes, which differs from the name of an Event by not being hexadecimal. A line of .netrc.
+  // A bootstrap token of Kubernetes, which differs from the name of an Event by not being hexadecimal. A line of
+  // .netrc.
   /(?<![\w./-])([a-z\d]{6}\.(?=[a-z]*\d)(?![\da-f]{16})[a-z\d]{16})(?![\w./-])/g,
   /\blogin \S{1,200} password (\S+)/g,
   // The token of k3s and RKE2.
@@ -42,7 +46,9 @@ const formats: readonly RegExp[] = [
   /[?&](?:sig|signature|X-Amz-Signature)=([^\s&"']{8,300})/gi,
 ];
 
-/** `NAME=`, `NAME: `, `<NAME>` and `"NAME":`, also with the escapes of JSON in JSON. `secret-operator:v1` is an image. */
+/**
+ * `NAME=`, `NAME: `, `<NAME>` and `"NAME":`, also with the escapes of JSON in JSON. `secret-operator:v1` is an image.
+ */
 const assignment =
   /(?<![\w.-])([\w.-]+)(?:\\{0,8}["']\]?[ \t]{0,8}(?::|=>?)|[ \t]{0,40}(?:=>?|:(?!\S))|>)[ \t]{0,40}(?:\\{0,8}["'])?(?=([^\s"'<&;,\\]{0,300}))/g;
 
@@ -57,7 +63,9 @@ const separated = [
 /** What stands for no secret, or refers to one. */
 const noValue = /^(?:true|false|null|none|yes|no|on|off|\$[({]\w+[)}])$/i;
 
-/** Returns the credentials in a text, as far as they can be cut out of it. An entry is empty if only its name was found. */
+/**
+ * Returns the credentials in a text, as far as they can be cut out of it. An entry is empty if only its name was found.
+ */
 export function credentialsIn(text: string): readonly string[] {
   const found: string[] = [];
   for (const credential of eachCredential(text)) {
@@ -152,7 +160,10 @@ const maxTokenChecks = 2000;
 const secretWord =
   /(?<![\w.-])[\w-]{0,40}?(?:(pass(?:word|wd)?|psk)|auth|authorization|secret|token)(?=[ \t]{1,40}(\S{1,300})(?:[ \t]{1,8}(\S{1,300}))?)/gi;
 
-/** Yields what looks like a password among the two words after a secret word: `PASSWORD 'x'`, `auth-pass mymaster x`, `stats auth admin:x`. */
+/**
+ * Yields what looks like a password among the two words after a secret word: `PASSWORD 'x'`, `auth-pass mymaster x`,
+ * `stats auth admin:x`.
+ */
 function* followingSecretWords(text: string): Generator<string, void, undefined> {
   for (const [, passwordWord, first = '', second = ''] of findMatches(text, secretWord)) {
     for (const word of [first, second].filter(each => !each.includes('://') && !each.startsWith('-'))) {
@@ -168,7 +179,10 @@ function* followingSecretWords(text: string): Generator<string, void, undefined>
   }
 }
 
-/** Returns the password in a URL or in a data source name of Go or Oracle. People put `@` and `/` into both names and passwords. */
+/**
+ * Returns the password in a URL or in a data source name of Go or Oracle. People put `@` and `/` into both names and
+ * passwords.
+ */
 function passwordInAddress(word: string): string | undefined {
   const end = word.lastIndexOf('@');
   const after = word.slice(end + 1, end + 10);

@@ -36,8 +36,8 @@ export function replaceOpaque(text: string, name: string, replacement: (opaque: 
 }
 
 /**
- * In random letters and digits, a capital follows a small letter, or a digit meets a letter, at 45 % of all positions. In names such as
- * `RequiredDuringScheduling`, that happens at less than 20 %.
+ * In random letters and digits, a capital follows a small letter, or a digit meets a letter, at 45 % of all positions.
+ * In names such as `RequiredDuringScheduling`, that happens at less than 20 %.
  */
 function isMixed(run: string): boolean {
   const words = run.match(/[A-Za-z\d]{6,}/g)?.filter(word => /[A-Z]/.test(word) && /[a-z]/.test(word)) ?? [];

@@ -1,11 +1,18 @@
 /** Shorter values are too often ordinary words. */
 const minLength = 8;
 /** Limits for hostile values: the characters of a secret, the number of all, and of those that begin alike. */
-const [maxLength, maxSecrets, maxAlike] = [8192, 20_000, 64];
-/** The characters that are compared for each one of a text. If it resembles the secrets even more, its rest is hidden as a whole. */
+const maxLength = 8192;
+const maxSecrets = 20_000;
+const maxAlike = 64;
+/**
+ * The characters that are compared for each one of a text. If it resembles the secrets even more, its rest is hidden as
+ * a whole.
+ */
 const comparedPerCharacter = 16;
 
-/** The secrets that were hidden once, to find them where nothing marks them: in a message, or in a copy of their object. */
+/**
+ * The secrets that were hidden once, to find them where nothing marks them: in a message, or in a copy of their object.
+ */
 export class SecretCopies {
   /** By their first characters, the longest first. */
   private readonly byStart = new Map<string, string[]>();
@@ -36,7 +43,8 @@ export class SecretCopies {
   }
 
   replace(text: string, replacement: (secret: string) => string): string {
-    let [result, copied] = ['', 0];
+    let result = '';
+    let copied = 0;
     let budget = maxLength + comparedPerCharacter * text.length;
     const isAt = (secret: string, at: number) => {
       budget -= at + secret.length > text.length ? 1 : secret.length;

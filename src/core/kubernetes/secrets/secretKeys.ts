@@ -3,9 +3,10 @@ import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { isSecretPath } from './secretNames';
 
 /**
- * Returns true for a key whose name says that its value is secret, such as `/shop/db-password`. Lists show nothing of such a value. The keys of
- * an API server only name objects, such as a Pod called `token-7d9f`.
- * @param value Shows whether a key below the prefix of an API server belongs to a different program. Without it, none does.
+ * Returns true for a key whose name says that its value is secret, such as `/shop/db-password`. Lists show nothing of
+ * such a value. The keys of an API server only name objects, such as a Pod called `token-7d9f`.
+ * @param value Shows whether a key below the prefix of an API server belongs to a different program. Without it, none
+ * does.
  */
 export function isSecretByName(key: Uint8Array, etcdPrefixes: EtcdPrefixes, value?: Uint8Array): boolean {
   return (
@@ -21,8 +22,8 @@ function isOfApiServer(value: Uint8Array): boolean {
 }
 
 /**
- * In a list, in one of several YAML documents, or as the keys that encrypt Secrets. Also within a text in JSON, where quotes and line breaks are
- * escaped: the manifests of a Helm release, and objects that `kubectl apply` copied.
+ * In a list, in one of several YAML documents, or as the keys that encrypt Secrets. Also within a text in JSON, where
+ * quotes and line breaks are escaped: the manifests of a Helm release, and objects that `kubectl apply` copied.
  */
 const secretObject =
   /(?:\b|\\[nrt])kind(?:\\*["'])?\s*:\s*(?:\\*["'])?(?:Secret(?:List)?|EncryptionConfig(?:uration)?|OAuth(?:Client|(?:Access|Authorize)Token)(?:List)?)\b/;

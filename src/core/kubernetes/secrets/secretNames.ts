@@ -39,7 +39,8 @@ export function isSecretName(name: string): boolean {
       .replace(/(?<=[a-z]{3})keys?(?![a-z])/, ' $&')
       .match(/[a-z]+/g) ?? [];
   const end = words.findLastIndex(word => !forms.test(word));
-  const [last = '', before] = [words[end], words[end - 1]];
+  const last = words[end] ?? '';
+  const before = words[end - 1];
   // In the name of a variable, the environment can follow: `DB_PASS_PROD`.
   if (lastWords.test(last) || /(?:^|_)(?:PASS|PWD)_|_(?:PAT|PIN|SK)$/.test(name)) {
     return true;
@@ -69,7 +70,10 @@ export function refersToSecret(name: string, value: string): boolean {
   return descriptions.some(([end, form]) => end.test(name.slice(-20)) && form.test(value));
 }
 
-/** Returns true if the name of a key says that its value is secret: `/shop/db/pass`, `/dex/auth_code/ID`, but not `/auth/replicas`. */
+/**
+ * Returns true if the name of a key says that its value is secret: `/shop/db/pass`, `/dex/auth_code/ID`, but not
+ * `/auth/replicas`.
+ */
 export function isSecretPath(key: Uint8Array): boolean {
   const path = latin1FromBytes(key);
   const [last = '', ...parents] = path

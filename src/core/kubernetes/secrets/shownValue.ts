@@ -19,7 +19,10 @@ const ambiguousText = /^(?:true|false|null|\d+(?:\.\d+)?)$/;
  */
 const unseen = /[\p{Cc}\p{Cf}\p{Cn}\p{Co}\p{Cs}\p{Zl}\p{Zp}]|(?! )\p{Zs}/gu;
 
-/** Returns a scalar, or an empty list or object, as text for one line; undefined if it is too long, secret or has content. */
+/**
+ * Returns a scalar, or an empty list or object, as text for one line; undefined if it is too long, secret or has
+ * content.
+ */
 export function shownValue(value: JsonValue | undefined): string | undefined {
   switch (typeof value) {
     case 'undefined':
@@ -58,7 +61,10 @@ export function shownPair(
 
 const maxMessage = 300;
 
-/** Returns the message of a condition or an Event for one line, without what can be a credential and without known secrets. */
+/**
+ * Returns the message of a condition or an Event for one line, without what can be a credential and without known
+ * secrets.
+ */
 export function shownMessage(message: string, secrets: readonly string[]): string {
   const credentials = [...secrets, ...credentialsIn(message)].sort((a, b) => b.length - a.length);
   const safe = replaceOpaque(
@@ -116,15 +122,18 @@ export function pathText(path: ChangePath): string {
 }
 
 /**
- * Fields of a Secret, and of a SecretList, that contain secret data. Annotations can repeat them: `kubectl apply` keeps a
- * copy there.
+ * Fields of a Secret, and of a SecretList, that contain secret data. Annotations can repeat them: `kubectl apply` keeps
+ * a copy there.
  */
 const secretMembers = new Set<PathPart | undefined>(['data', 'stringData', 'items']);
 
 /** The annotation in which `kubectl apply` keeps the whole object as it was sent, whatever its kind. */
 export const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** Returns true if a text, such as a configuration file, contains a credential or names one. Its value can be on any line after the name. */
+/**
+ * Returns true if a text, such as a configuration file, contains a credential or names one. Its value can be on any
+ * line after the name.
+ */
 export function namesSecret(text: string): boolean {
   return mentionsSecret(text) || hasCredential(text);
 }

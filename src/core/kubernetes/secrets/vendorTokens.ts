@@ -14,7 +14,8 @@ let isReported = false;
 
 /** Returns true if a word contains a token of a known vendor. */
 export function isVendorToken(word: string): boolean {
-  // Each of them has a long random part. Names and uids have none, and digests are too common to run all rules for them.
+  // Each of them has a long random part. Names and uids have none, and digests are too common to run all rules for
+  // them.
   if (word.length > maxWord || !/[A-Za-z\d]{16}/.test(word) || /(?:^|sha256:|:\/\/)[\da-f]+$/.test(word)) {
     return false;
   }

@@ -1,4 +1,7 @@
-/** The column TARGETS of a HorizontalPodAutoscaler, by the rules of formatHPAMetrics in pkg/printers/internalversion of Kubernetes 1.34. */
+/**
+ * The column TARGETS of a HorizontalPodAutoscaler, by the rules of formatHPAMetrics in pkg/printers/internalversion of
+ * Kubernetes 1.34.
+ */
 
 import { type JsonObject, type JsonValue, numberAt, objectAt, objectsAt, textAt } from '../json';
 import { none } from './tableLayout';

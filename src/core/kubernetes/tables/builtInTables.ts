@@ -1,4 +1,7 @@
-/** The tables of kubectl, as the API server of Kubernetes 1.34 makes them. test/controlPlane/kubectlTables.test.ts compares each cell. */
+/**
+ * The tables of kubectl, as the API server of Kubernetes 1.34 makes them. test/controlPlane/kubectlTables.test.ts
+ * compares each cell.
+ */
 
 import type { DecodedValue } from '../decodedValue';
 import { decodePartly } from '../decodeValue';

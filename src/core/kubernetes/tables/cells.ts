@@ -1,4 +1,7 @@
-/** The cells of a table as plain JSON, so that a view can keep them while their ages count. A webview may import this file. */
+/**
+ * The cells of a table as plain JSON, so that a view can keep them while their ages count. A webview may import this
+ * file.
+ */
 
 /** A cell that shows how much time has passed: `5m`, or `3 (5m ago)`. */
 export interface TimedCell {
@@ -31,8 +34,8 @@ export function cellText(cell: Cell, now: number): string {
 export type SortValue = number | string;
 
 /**
- * Returns what a cell is sorted by. It does not change while time passes: ages ascend from the youngest, a Job that still runs follows
- * those that have ended, and `3 (5m ago)` counts as 3.
+ * Returns what a cell is sorted by. It does not change while time passes: ages ascend from the youngest, a Job that
+ * still runs follows those that have ended, and `3 (5m ago)` counts as 3.
  */
 export function cellSortValue(cell: Cell): SortValue {
   if (typeof cell === 'string') {

@@ -1,4 +1,6 @@
-/** The table of a custom resource. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresource/tableconvertor. */
+/**
+ * The table of a custom resource. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresource/tableconvertor.
+ */
 
 import { type JsonValue, objectAt, objectsAt, textAt } from '../json';
 import { FieldSelection } from '../protobuf/fieldSelection';

@@ -1,6 +1,6 @@
 /**
- * The JSONPath of printer columns (k8s.io/client-go, util/jsonpath). The packages for RFC 9535 do not read this dialect, which has no `$`,
- * escapes dots with a backslash, and takes names with hyphens and slashes.
+ * The JSONPath of printer columns (k8s.io/client-go, util/jsonpath). The packages for RFC 9535 do not read this
+ * dialect, which has no `$`, escapes dots with a backslash, and takes names with hyphens and slashes.
  */
 
 import { childOf, type JsonValue, listAt, tryParseJson } from '../json';
@@ -49,7 +49,8 @@ const comparisons: Readonly<Record<string, (a: Scalar, b: Scalar) => boolean>> =
 /** @param filter Such as `.type=="Ready"`. Without an operator, it asks whether a field exists. */
 function compileFilter(filter: string): Selector | undefined {
   const [, path = filter, operator = '', operand = ''] = /^([^=!<>\s]*)\s*([=!<>]=|[<>])\s*(.*)$/.exec(filter) ?? [];
-  const [select, compare] = [compileJsonPath(path), comparisons[operator]];
+  const select = compileJsonPath(path);
+  const compare = comparisons[operator];
   const wanted = /^'(.*)'$/.exec(operand)?.[1] ?? tryParseJson(operand);
   if (!select || (compare && (wanted === undefined || typeof wanted === 'object'))) {
     return undefined;

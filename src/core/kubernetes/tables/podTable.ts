@@ -107,7 +107,8 @@ function summarizePod(pod: JsonValue): ObjectSummary {
   ).length;
   const reason = containers.map(explainContainer).find(Boolean) ?? init.reason ?? explainPhase(pod);
   const status = explainDeletion(pod) ?? (reason === 'Completed' && running > 0 ? explainPartlyCompleted(pod) : reason);
-  const [ready, total] = [running + init.readySidecars, listAt(pod, 'spec', 'containers').length + init.allSidecars];
+  const ready = running + init.readySidecars;
+  const total = listAt(pod, 'spec', 'containers').length + init.allSidecars;
   const restarts = countRestarts(hasStarted ? [...init.sidecars, ...containers] : init.reached);
   // A node that is lost leaves its containers ready, but not its Pods.
   const isServing = ready === total && findStatusCondition(pod, 'Ready')?.status !== 'False';
@@ -129,7 +130,10 @@ function judgeStatus(status: string, isServing: boolean): ObjectHealth {
   return transient.test(status) ? 'warning' : 'bad';
 }
 
-/** Init containers run in order, so only those up to the first one that blocks count. A sidecar is one that keeps running. */
+/**
+ * Init containers run in order, so only those up to the first one that blocks count. A sidecar is one that keeps
+ * running.
+ */
 function readInitialization(pod: JsonValue) {
   const specified = objectsAt(pod, 'spec', 'initContainers');
   const sidecarNames = new Set(specified.filter(each => each.restartPolicy === 'Always').map(({ name }) => name));

@@ -1,4 +1,7 @@
-/** Finds out whether an edit breaks a configuration file. Programs that read it would fail, often only at their next start. */
+/**
+ * Finds out whether an edit breaks a configuration file. Programs that read it would fail, often only at their next
+ * start.
+ */
 import { X509Certificate } from 'node:crypto';
 import { parseXml, XmlError } from '@rgrove/parse-xml';
 import { parse, TomlError } from 'smol-toml';
@@ -29,8 +32,8 @@ const checks = {
 };
 
 /**
- * Returns where a text is broken that was a valid configuration file before it was edited. Undefined if it is still valid, and whenever the
- * former text was not: it can be a template, or something else that only resembles such a file.
+ * Returns where a text is broken that was a valid configuration file before it was edited. Undefined if it is still
+ * valid, and whenever the former text was not: it can be a template, or something else that only resembles such a file.
  */
 export function findBrokenText(before: string, after: string): BrokenText | undefined {
   const language = before.startsWith(beginCertificate) ? 'pem' : guessLanguage(before);
@@ -84,7 +87,10 @@ function errorInYaml(text: string): number | undefined {
   }
 }
 
-/** Yields the offset of the first key that occurs twice in its map. Parsers refuse such a file, or ignore one of the values. */
+/**
+ * Yields the offset of the first key that occurs twice in its map. Parsers refuse such a file, or ignore one of the
+ * values.
+ */
 function duplicateKeys(root: unknown): readonly number[] {
   const rest = [root];
   while (rest.length > 0) {
@@ -142,8 +148,8 @@ function errorInXml(text: string): number | undefined {
 const endsOfOthers = { '<!--': '-->', '<![CDATA[': ']]>', '<?': '?>' } as const;
 
 /**
- * The parser recurses over nested elements, and a stack overflow can terminate the whole process. So this must skip exactly what the parser
- * skips: tags in a comment or in a definition would count otherwise.
+ * The parser recurses over nested elements, and a stack overflow can terminate the whole process. So this must skip
+ * exactly what the parser skips: tags in a comment or in a definition would count otherwise.
  */
 function isNestedTooDeep(text: string): boolean {
   let depth = 0;
@@ -200,13 +206,16 @@ function endOutsideQuotes(text: string, start: number, ends: string): number {
   return -1;
 }
 
-/** A line of an INI or properties file that has a meaning: a section, or a name with a value. The others are blank or comments. */
+/**
+ * A line of an INI or properties file that has a meaning: a section, or a name with a value. The others are blank or
+ * comments.
+ */
 const meaningful = /^\s*(?:\[[^\]]+\]+\s*(?:[#;].*)?$|[^\s[=:][^=:]*[=:])/;
 const ignored = /^\s*(?:[#;!].*)?$/;
 
 /**
- * The guess requires a section or an assignment in each line. One that is neither, such as a heading without its bracket, is a mistake, unless
- * it continues the line before it: after a backslash, or indented.
+ * The guess requires a section or an assignment in each line. One that is neither, such as a heading without its
+ * bracket, is a mistake, unless it continues the line before it: after a backslash, or indented.
  */
 function errorInLines(text: string): number | undefined {
   const starts = startsOfLines(text);

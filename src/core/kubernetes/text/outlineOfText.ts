@@ -1,8 +1,10 @@
 /**
- * The fields of an object's text with their lines, determined by indentation only. This is fast enough for every keystroke, and
- * works for incomplete text. Supports block style YAML, as this extension writes it, and JSON with one field per line.
+ * The fields of an object's text with their lines, determined by indentation only. This is fast enough for every
+ * keystroke, and works for incomplete text. Supports block style YAML, as this extension writes it, and JSON with one
+ * field per line.
  */
 
+import { presentItems } from '../../base/collections';
 import { filledLines } from '../../base/lines';
 
 export interface OutlineEntry {
@@ -29,14 +31,16 @@ interface OpenEntry {
   value: string;
   isItem: boolean;
   /**
-   * Columns before the entry. An item is half a column deeper than its dash, because a list can have the same indentation as its
-   * name.
+   * Columns before the entry. An item is half a column deeper than its dash, because a list can have the same
+   * indentation as its name.
    */
   depth: number;
   children: OpenEntry[];
 }
 
-/** Maximum number of entries. More are not useful: VS Code's own outline for JSON has 5,000 (`json.maxItemsComputed`). */
+/**
+ * Maximum number of entries. More are not useful: VS Code's own outline for JSON has 5,000 (`json.maxItemsComputed`).
+ */
 export const maxEntries = 10_000;
 /** Maximum number of levels. Kubernetes' own objects have fewer than 100. */
 const maxNesting = 200;
@@ -48,8 +52,8 @@ const blockScalar = /^(?:![^\s]*\s+)?[|>][-+0-9]*(?:\s+#.*)?$/;
 const notPlain = /[\s"'[\]{}#&*!|>%@`,?]/;
 
 /**
- * Returns the outline of a text in linear time, whatever the text contains: it comes from a cluster, and VS Code requests its
- * outline automatically.
+ * Returns the outline of a text in linear time, whatever the text contains: it comes from a cluster, and VS Code
+ * requests its outline automatically.
  */
 export function outlineOfText(text: string): readonly OutlineEntry[] {
   const root: OpenEntry = openEntry('', -1, 0, -1);
@@ -99,7 +103,7 @@ export function outlineOfText(text: string): readonly OutlineEntry[] {
     lastLine = line;
   }
   close(open, 0, lastLine);
-  return [...root.children.map(finish), ...(rest ? [rest] : [])];
+  return presentItems([...root.children.map(finish), rest]);
 }
 
 /** Returns the entry at a path of names, such as `['metadata', 'name']`; undefined if there is none. */

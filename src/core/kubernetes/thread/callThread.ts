@@ -108,7 +108,10 @@ export function callThread<Name extends CallName>(
   return current.run(name, args);
 }
 
-/** Returns the bundle that scripts/build.mjs creates next to the file that contains this module; in tests, the module itself. */
+/**
+ * Returns the bundle that scripts/build.mjs creates next to the file that contains this module; in tests, the module
+ * itself.
+ */
 function workerFile(): string {
   const folder = dirname(__filename);
   const bundle = join(folder, 'kubernetesThread.mjs');

@@ -48,12 +48,15 @@ export const maxRenderedAtOnce = 32 * 1024;
 /** Milliseconds for a regular expression, after which a thread continues with it. */
 const maxSearchedAtOnce = 50;
 
-/** Maximum size in bytes of packed contents that are decoded directly: what etcd accepts by default, and so more than a Kubernetes object has. */
+/**
+ * Maximum size in bytes of packed contents that are decoded directly: what etcd accepts by default, and so more than a
+ * Kubernetes object has.
+ */
 const maxUnpackedAtOnce = 1.5 * 1024 * 1024;
 
 /**
- * Like `decodeContent`, but decodes large contents in a thread. Their `object` and `structure` are empty, so the result is only for
- * documents: {@link renderInThread} reads the bytes again.
+ * Like `decodeContent`, but decodes large contents in a thread. Their `object` and `structure` are empty, so the result
+ * is only for documents: {@link renderInThread} reads the bytes again.
  */
 export async function decodeContentInThread(
   key: Uint8Array,
@@ -97,7 +100,10 @@ export async function renderInThread(
     : callThread('render', copied(decoded.value), language, options);
 }
 
-/** Like `formatOneLineJson`, but formats long texts in a thread. Also returns undefined if that takes too much time or memory. */
+/**
+ * Like `formatOneLineJson`, but formats long texts in a thread. Also returns undefined if that takes too much time or
+ * memory.
+ */
 export async function formatOneLineJsonInThread(decoded: DecodedValue): Promise<string | undefined> {
   const text = findOneLineJson(decoded);
   if (text === undefined) {
@@ -113,7 +119,9 @@ export async function writeJsonLikeInThread(...texts: Parameters<typeof writeJso
     : callThread('writeJsonLike', ...texts);
 }
 
-/** Like `mergeJson`, but parses long texts in a thread. Also returns undefined if that takes too much time or memory. */
+/**
+ * Like `mergeJson`, but parses long texts in a thread. Also returns undefined if that takes too much time or memory.
+ */
 export async function mergeJsonInThread(...texts: Parameters<typeof mergeJson>): Promise<MergedJson | undefined> {
   return texts.every(({ length }) => length <= maxAtOnce)
     ? mergeJson(...texts)
@@ -128,8 +136,8 @@ export async function renderEntryInThread(key: string, value: Uint8Array, etcdPr
 }
 
 /**
- * Like `textOfMessage`, but reads large values in a thread, and those that can unpack to large ones. Also returns undefined if that takes too
- * much time or memory.
+ * Like `textOfMessage`, but reads large values in a thread, and those that can unpack to large ones. Also returns
+ * undefined if that takes too much time or memory.
  */
 export async function textOfMessageInThread(value: Uint8Array, type: MessageType): Promise<MessageText | undefined> {
   await yieldIfDue();
@@ -167,7 +175,10 @@ export async function packedTextsInThread(
   return values.some(isPacked) ? ((await unlessTooLarge(callThread('packedTextsOf', values.map(copied)))) ?? []) : [];
 }
 
-/** Like `findReferences`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */
+/**
+ * Like `findReferences`, but parses long texts in a thread. Also returns undefined if a text takes too much time or
+ * memory.
+ */
 export async function findReferencesInThread(
   text: string,
   key: Uint8Array,
@@ -179,7 +190,9 @@ export async function findReferencesInThread(
   return unlessTooLarge(callThread('findReferences', text, key, etcdPrefixes));
 }
 
-/** Like `readNodes`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */
+/**
+ * Like `readNodes`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory.
+ */
 export async function readNodesInThread(text: string, language: EditLanguage): Promise<TextNode | undefined> {
   if (text.length <= maxAtOnce) {
     return readNodes(text, language);
@@ -187,7 +200,10 @@ export async function readNodesInThread(text: string, language: EditLanguage): P
   return text.length > maxLocated ? undefined : unlessTooLarge(callThread('readNodes', text, language));
 }
 
-/** Like `findBrokenText`, but parses long texts in a thread. Also returns undefined if a text takes too much time or memory. */
+/**
+ * Like `findBrokenText`, but parses long texts in a thread. Also returns undefined if a text takes too much time or
+ * memory.
+ */
 export async function findBrokenTextInThread(before: string, after: string): Promise<BrokenText | undefined> {
   return Math.max(before.length, after.length) <= maxAtOnce
     ? // Its parsers are only for saves.
@@ -195,7 +211,9 @@ export async function findBrokenTextInThread(before: string, after: string): Pro
     : unlessTooLarge(callThread('findBrokenText', before, after));
 }
 
-/** Starts the thread and loads its rules, for a check that follows soon. Never rejects: that check reports any error. */
+/**
+ * Starts the thread and loads its rules, for a check that follows soon. Never rejects: that check reports any error.
+ */
 export async function prepareValidation(): Promise<void> {
   await callThread('validateObject', { apiVersion: 'v1', kind: 'Pod' }).catch(() => undefined);
 }
@@ -210,7 +228,10 @@ export async function validateInThread(
   return validation ?? { refusals: [], unchecked: [{ path: [], reason: 'limit' }] };
 }
 
-/** Like `matchValues`, but searches large values in a thread. Also returns undefined for a value that takes too much time or memory. */
+/**
+ * Like `matchValues`, but searches large values in a thread. Also returns undefined for a value that takes too much
+ * time or memory.
+ */
 export async function matchInThread(
   values: readonly Uint8Array[],
   query: ValueQuery,
@@ -225,7 +246,10 @@ export async function matchInThread(
   return results;
 }
 
-/** Like `replacementsIn`, but continues in a thread if it takes long. Returns undefined if it takes too much time or memory. */
+/**
+ * Like `replacementsIn`, but continues in a thread if it takes long. Returns undefined if it takes too much time or
+ * memory.
+ */
 export async function replacementsInThread(
   text: string,
   query: TextQuery,
@@ -237,7 +261,10 @@ export async function replacementsInThread(
   );
 }
 
-/** Like `concealFromAgent`, but in a thread for large values, and for those that unpack to much. Hides all of a value that takes too long. */
+/**
+ * Like `concealFromAgent`, but in a thread for large values, and for those that unpack to much. Hides all of a value
+ * that takes too long.
+ */
 export async function concealInThread(
   key: Uint8Array,
   value: Uint8Array,

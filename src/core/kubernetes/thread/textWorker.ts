@@ -33,7 +33,10 @@ import { findBrokenText } from '../text/findBrokenText';
 const maxMilliseconds = 2000;
 const searchLimits = { maxMilliseconds, maxParsed: Number.POSITIVE_INFINITY, maxUnpacked: 16 * 1024 * 1024 };
 
-/** Empties the fields of a content that is larger than a size in bytes: receiving them would take as long as parsing them. */
+/**
+ * Empties the fields of a content that is larger than a size in bytes: receiving them would take as long as parsing
+ * them.
+ */
 function decodeLargeContent(
   key: Uint8Array,
   value: Uint8Array,

@@ -6,7 +6,10 @@ import { isZero } from '../protobuf/goTime';
 import { canonicalQuantity } from '../protobuf/quantity';
 import type { FieldType, MessageType } from '../schema/schema';
 
-/** Defaults that the API server applies before it compares an edit with the stored object, in addition to those of `withDefaults`. */
+/**
+ * Defaults that the API server applies before it compares an edit with the stored object, in addition to those of
+ * `withDefaults`.
+ */
 const impliedFields: Readonly<Record<string, (object: JsonObject) => JsonObject>> = {
   'apps.v1.RollingUpdateDaemonSet': () => ({ maxUnavailable: 1, maxSurge: 0 }),
   'apps.v1.RollingUpdateDeployment': () => ({ maxUnavailable: '25%', maxSurge: '25%' }),
@@ -54,7 +57,9 @@ function withPodDefaults(pod: JsonObject): JsonObject {
   };
 }
 
-/** Returns an object as the API server validates it: with defaults, and without the zero values that Go treats as unset. */
+/**
+ * Returns an object as the API server validates it: with defaults, and without the zero values that Go treats as unset.
+ */
 export function asDecoded(type: MessageType, object: JsonObject): JsonObject {
   const completed = withDefaults(type, withoutZeros(type, object));
   return withoutZeros(type, type.name === 'core.v1.Pod' ? withPodDefaults(completed) : completed);

@@ -1,4 +1,7 @@
-/** Checks a custom resource against the schema of its definition. Source: kubernetes.io, "Extend the Kubernetes API with CustomResourceDefinitions". */
+/**
+ * Checks a custom resource against the schema of its definition. Source: kubernetes.io, "Extend the Kubernetes API with
+ * CustomResourceDefinitions".
+ */
 import {
   childOf,
   equalJson,
@@ -22,7 +25,10 @@ export interface DefinedVersion {
   readonly subresources: JsonObject;
 }
 
-/** Returns the schema and the subresources of a version. In v1beta1, the parts that all versions share are in the spec itself. */
+/**
+ * Returns the schema and the subresources of a version. In v1beta1, the parts that all versions share are in the spec
+ * itself.
+ */
 export function definedVersion(definition: JsonObject, apiVersion: string): DefinedVersion | undefined {
   const spec = objectAt(definition, 'spec');
   const version = objectsAt(spec, 'versions').find(({ name }) =>
@@ -98,7 +104,9 @@ function hasType(schema: JsonObject, field: Field): boolean {
 
 const numberIn = (schema: JsonObject, name: string) => Number(schema[name] ?? Number.NaN);
 function checkNumber(schema: JsonObject, field: Field): void {
-  const [min, max, factor] = [numberIn(schema, 'minimum'), numberIn(schema, 'maximum'), numberIn(schema, 'multipleOf')];
+  const min = numberIn(schema, 'minimum');
+  const max = numberIn(schema, 'maximum');
+  const factor = numberIn(schema, 'multipleOf');
   const { number } = field;
   if (number < min || (number === min && schema.exclusiveMinimum)) {
     field.refuse('tooSmall', { min, isExclusive: schema.exclusiveMinimum === true });
@@ -126,7 +134,8 @@ const uncheckedFormats =
 
 function checkString(schema: JsonObject, field: Field): void {
   const { text } = field;
-  const [min, max] = [numberIn(schema, 'minLength'), numberIn(schema, 'maxLength')];
+  const min = numberIn(schema, 'minLength');
+  const max = numberIn(schema, 'maxLength');
   const length = min > 0 || max >= 0 ? [...text].length : 0;
   if (length < min) {
     field.refuse('tooShort', { min });
@@ -150,7 +159,8 @@ function checkString(schema: JsonObject, field: Field): void {
 }
 
 function checkSize(schema: JsonObject, field: Field, of: 'Items' | 'Properties'): void {
-  const [min, max] = [numberIn(schema, `min${of}`), numberIn(schema, `max${of}`)];
+  const min = numberIn(schema, `min${of}`);
+  const max = numberIn(schema, `max${of}`);
   const { length } = field.items;
   if (length < min) {
     field.refuse('tooFew', { min });
@@ -215,7 +225,8 @@ function checkAlternatives(schema: JsonObject, field: Field): void {
     isCertain &&= findings.unchecked.length === 0;
     return findings.refusals.length === 0;
   };
-  const [anyOf, oneOf] = [objectsAt(schema, 'anyOf'), objectsAt(schema, 'oneOf')];
+  const anyOf = objectsAt(schema, 'anyOf');
+  const oneOf = objectsAt(schema, 'oneOf');
   const keyword =
     (anyOf.length > 0 && !anyOf.some(fits) && 'anyOf') ||
     (oneOf.length > 0 && oneOf.filter(fits).length !== 1 && 'oneOf') ||
@@ -230,7 +241,9 @@ function checkAlternatives(schema: JsonObject, field: Field): void {
   }
 }
 
-/** Checks a value against a schema. A hostile schema can make this run indefinitely, so call it only with a time limit. */
+/**
+ * Checks a value against a schema. A hostile schema can make this run indefinitely, so call it only with a time limit.
+ */
 export function checkAgainstSchema(
   schema: JsonObject,
   field: Field,

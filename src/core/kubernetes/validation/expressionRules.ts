@@ -1,4 +1,6 @@
-/** The rules for fields that contain CEL. They are deferred until the library is loaded, which most objects never need. */
+/**
+ * The rules for fields that contain CEL. They are deferred until the library is loaded, which most objects never need.
+ */
 
 import type { ExpressionScope } from './checkedField';
 import type { Rule } from './rules';

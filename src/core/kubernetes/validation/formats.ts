@@ -1,4 +1,7 @@
-/** The formats of strings in Kubernetes' API. Source: k8s.io/apimachinery, pkg/util/validation, and the RFCs that it names. */
+/**
+ * The formats of strings in Kubernetes' API. Source: k8s.io/apimachinery, pkg/util/validation, and the RFCs that it
+ * names.
+ */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { tryParseJson } from '../json';
 
@@ -15,7 +18,9 @@ function isQualifiedName(text: string): boolean {
   return (slash < 0 || isSubdomain(text.slice(0, slash))) && isNamePart(text.slice(slash + 1));
 }
 
-/** Returns true for an IP address. Leading zeros in IPv4 addresses are accepted, as in the older fields of Kubernetes. */
+/**
+ * Returns true for an IP address. Leading zeros in IPv4 addresses are accepted, as in the older fields of Kubernetes.
+ */
 function isAddress(text: string): boolean {
   return text.length <= 64 && !text.includes('%') && isIP(text.replaceAll(/(?<=^|\.)0+(?=\d)/g, '')) !== 0;
 }
@@ -53,7 +58,8 @@ function isSchedule(text: string): boolean {
       const index = names.split(' ').indexOf(name);
       return index < 0 ? -1 : min + index;
     };
-    const [first, last] = from === undefined ? [min, max] : [numberOf(String(from)), numberOf(String(to))];
+    const first = from === undefined ? min : numberOf(String(from));
+    const last = from === undefined ? max : numberOf(String(to));
     return Number(step) > 0 && min <= first && first <= last && last <= max;
   };
   return (

@@ -29,8 +29,8 @@ function translated(token: string): string {
 }
 
 /**
- * Returns the equivalent of a regular expression of Go (RE2), or undefined if there is none here. Unlike the original, it can take
- * exponential time: use it only within a time limit.
+ * Returns the equivalent of a regular expression of Go (RE2), or undefined if there is none here. Unlike the original,
+ * it can take exponential time: use it only within a time limit.
  */
 export function goPattern(source: string): RegExp | undefined {
   const [start = '', anchor = '', flags = ''] = /^(\^?)\(\?([ims]+)\)/.exec(source) ?? [];

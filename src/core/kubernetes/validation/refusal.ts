@@ -1,4 +1,6 @@
-/** What an API server would say about an object. These are codes and facts; src/report/refusalText.ts has the sentences. */
+/**
+ * What an API server would say about an object. These are codes and facts; src/report/refusalText.ts has the sentences.
+ */
 import type { FieldPath } from '../json';
 import type { FormatName } from './formats';
 
@@ -6,8 +8,8 @@ type Bound = number | string;
 type NoFacts = Record<never, never>;
 
 /**
- * The facts of each kind of refusal. They come from the rule and never from the object, which can be a Secret. Facts from the definition of
- * a custom resource are untrusted text. `field` and `fields` are names or paths of fields.
+ * The facts of each kind of refusal. They come from the rule and never from the object, which can be a Secret. Facts
+ * from the definition of a custom resource are untrusted text. `field` and `fields` are names or paths of fields.
  */
 export interface RefusalFacts {
   /** If `when` is set, the rule applies only because that other field is set, or has the value `is`. */
@@ -77,7 +79,10 @@ export interface Unchecked {
   readonly reason: UncheckedReason;
 }
 
-/** The result of a validation. An object without refusals can still be invalid: docs/values.md lists the rules that are never checked. */
+/**
+ * The result of a validation. An object without refusals can still be invalid: docs/values.md lists the rules that are
+ * never checked.
+ */
 export interface Validation {
   readonly refusals: readonly Refusal[];
   readonly unchecked: readonly Unchecked[];

@@ -1,4 +1,7 @@
-/** The building blocks of the tables in `kinds/`. A rule ignores a field that is not set, unless it checks whether the field is set. */
+/**
+ * The building blocks of the tables in `kinds/`. A rule ignores a field that is not set, unless it checks whether the
+ * field is set.
+ */
 import { equalJson, isJsonObject, type JsonValue } from '../json';
 import { pathText } from '../problem';
 import { quantityNumber } from '../protobuf/quantity';
@@ -16,7 +19,10 @@ export type Rules = Rule | readonly Rule[];
 /** Rules by the path of a field. In a path, `*` is every item of a list or a map, and `.` is the message itself. */
 export type FieldRules = Readonly<Record<string, Rules>>;
 
-/** Field rules by API group and message, for all versions: `apps.DeploymentSpec`. A key can have several names, separated by spaces. */
+/**
+ * Field rules by API group and message, for all versions: `apps.DeploymentSpec`. A key can have several names,
+ * separated by spaces.
+ */
 export type RuleTable = Readonly<Record<string, FieldRules>>;
 
 export function apply(rules: Rules, field: Field): void {

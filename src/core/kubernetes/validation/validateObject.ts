@@ -52,7 +52,10 @@ function checkerOf(root: JsonObject, definition: JsonObject | undefined): Checke
   };
 }
 
-/** Runs a job. Returns false if it exceeds the time limit or the stack, or fails on a value that cannot be converted to a string. */
+/**
+ * Runs a job. Returns false if it exceeds the time limit or the stack, or fails on a value that cannot be converted to
+ * a string.
+ */
 function completes(job: () => void, milliseconds: number): boolean {
   try {
     return withTimeLimit(() => [job()], milliseconds) !== undefined;
@@ -89,9 +92,9 @@ async function collectFindings(
 }
 
 /**
- * Returns what an API server would refuse about an object, except for what it would also refuse about the stored one. Values of a wrong
- * type in built-in kinds, and a changed name or uid, are left to `encodeEdit`. Can take seconds for a hostile definition: outside of
- * a thread, call `validateInThread`.
+ * Returns what an API server would refuse about an object, except for what it would also refuse about the stored one.
+ * Values of a wrong type in built-in kinds, and a changed name or uid, are left to `encodeEdit`. Can take seconds for a
+ * hostile definition: outside of a thread, call `validateInThread`.
  *
  * @param stored undefined for a new object.
  * @param definition the CustomResourceDefinition of a custom resource, as `v1` or as `v1beta1`, in which etcd has it.
@@ -116,7 +119,9 @@ export async function validateObject(
   };
 }
 
-/** Returns the refusals that the stored object does not have for the same value. An element of a list may have moved. */
+/**
+ * Returns the refusals that the stored object does not have for the same value. An element of a list may have moved.
+ */
 function newRefusals(found: readonly Finding[], stored: readonly Finding[]): Refusal[] {
   const keyOf = ({ path, code }: Refusal) => code + pathText(path.map(part => (typeof part === 'number' ? 0 : part)));
   const remaining = stored.map(({ refusal, field }) => ({ key: keyOf(refusal), value: field.value }));

@@ -1,6 +1,6 @@
 /**
- * CEL with the most common functions that Kubernetes adds. Source: kubernetes.io, "Common Expression Language in Kubernetes". An
- * expression that calls a different one fails, and is reported as not checked.
+ * CEL with the most common functions that Kubernetes adds. Source: kubernetes.io, "Common Expression Language in
+ * Kubernetes". An expression that calls a different one fails, and is reported as not checked.
  */
 import { isIP } from 'node:net';
 import { Environment } from '@marcbachmann/cel-js';
@@ -32,7 +32,10 @@ function compareElements(a: number, b: number): number {
 const scalars = (list: readonly unknown[]) => (list.some(item => typeof item === 'object') ? fail() : list);
 const containsAll = (list: unknown[], other: unknown[]) => scalars(other).every(item => list.includes(item));
 
-/** The results of `replace` and `join` can be as large as the product of their arguments, so their size is charged before they are built. */
+/**
+ * The results of `replace` and `join` can be as large as the product of their arguments, so their size is charged
+ * before they are built.
+ */
 function replaced(text: string, from: string, to: string): string {
   return text.replaceAll(from, () => {
     spend(to.length);

@@ -46,8 +46,8 @@ function celValue(value: JsonValue, schema: JsonObject | undefined, sorts: boole
 }
 
 /**
- * Adapts an expression to the library: renames functions as in celEnvironment.ts, unescapes reserved words, and replaces `has` after an
- * index, which the library refuses, with `in`.
+ * Adapts an expression to the library: renames functions as in celEnvironment.ts, unescapes reserved words, and
+ * replaces `has` after an index, which the library refuses, with `in`.
  */
 function adapted(code: string): string {
   return code

@@ -16,7 +16,10 @@ const predefined = new Set(
 /** Macros whose first arguments declare variables. */
 const declaring = /^(?:all|exists|exists_one|existsOne|map|filter|bind|optMap|optFlatMap|sortBy|transform\w+)$/;
 
-/** Removes the syntax that the library cannot parse: message literals, optional entries, quoted fields, and a leading dot. */
+/**
+ * Removes the syntax that the library cannot parse: message literals, optional entries, quoted fields, and a leading
+ * dot.
+ */
 function simplified(code: string): string {
   return code
     .replaceAll(/(?<![\w.])(?!in\b)[A-Za-z_][\w.]*\s*\{/g, '{')
@@ -39,7 +42,10 @@ function childrenOf(node: ASTNode): ASTNode[] {
 
 const nodesOf = (node: ASTNode): ASTNode[] => [node, ...childrenOf(node).flatMap(nodesOf)];
 
-/** Returns the schema of a chain of fields from a variable; undefined if it is unknown, and null if a field does not exist. */
+/**
+ * Returns the schema of a chain of fields from a variable; undefined if it is unknown, and null if a field does not
+ * exist.
+ */
 function schemaAt(node: ASTNode, root: JsonObject, declared: ReadonlySet<string>): JsonObject | undefined | null {
   if (node.op === 'id') {
     return (node.args === 'self' || node.args === 'oldSelf') && !declared.has(node.args) ? root : undefined;

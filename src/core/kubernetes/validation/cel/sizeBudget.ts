@@ -1,6 +1,6 @@
 /**
- * Limits the size of what one evaluation builds. A time limit or a thread is not enough: V8 ends the whole process if a string or an array
- * becomes too large.
+ * Limits the size of what one evaluation builds. A time limit or a thread is not enough: V8 ends the whole process if a
+ * string or an array becomes too large.
  */
 import type { ASTNode, Environment, ParseResult } from '@marcbachmann/cel-js';
 
@@ -33,7 +33,10 @@ export function withinBudget(parsed: ParseResult, variables: Record<string, unkn
   }
 }
 
-/** Refuses the library's own `join`, which builds its result before it can be charged. It occurs only where the renaming has missed it. */
+/**
+ * Refuses the library's own `join`, which builds its result before it can be charged. It occurs only where the renaming
+ * has missed it.
+ */
 function refuseJoin(node: ASTNode): void {
   if (node.op === 'rcall' && node.args[0] === 'join') {
     spend(Number.POSITIVE_INFINITY);
@@ -47,8 +50,8 @@ interface Evaluator {
 const building = new Set(['+', 'call', 'rcall']);
 
 /**
- * Charges the result of each operation. The library has no option for that, so this wraps the evaluator that it passes to the nodes of an
- * expression.
+ * Charges the result of each operation. The library has no option for that, so this wraps the evaluator that it passes
+ * to the nodes of an expression.
  */
 export function chargeResults(environment: Environment): void {
   const probe = environment.parse('true');

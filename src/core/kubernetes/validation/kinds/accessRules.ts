@@ -1,4 +1,6 @@
-/** RBAC, certificates and flow control. Source: k8s.io/kubernetes, pkg/apis/{rbac,certificates,flowcontrol}/validation. */
+/**
+ * RBAC, certificates and flow control. Source: k8s.io/kubernetes, pkg/apis/{rbac,certificates,flowcontrol}/validation.
+ */
 
 import type { Field } from '../checkedField';
 import {

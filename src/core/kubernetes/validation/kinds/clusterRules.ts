@@ -1,4 +1,6 @@
-/** Configuration, nodes, quotas and other small kinds. Source: k8s.io/kubernetes, pkg/apis, and k8s.io/kube-aggregator. */
+/**
+ * Configuration, nodes, quotas and other small kinds. Source: k8s.io/kubernetes, pkg/apis, and k8s.io/kube-aggregator.
+ */
 
 import type { Field } from '../checkedField';
 import {

@@ -42,7 +42,10 @@ const rulesKeyword = 'x-kubernetes-validations';
 const isTrue = (schema: Field, name: string) => schema.child(`x-kubernetes-${name}`).is(true);
 const isSchema = ({ value }: Field) => isJsonObject(value);
 
-/** Skips rules for zero values. In a schema, these are not removed in advance, because they matter in `default` and `enum`. */
+/**
+ * Skips rules for zero values. In a schema, these are not removed in advance, because they matter in `default` and
+ * `enum`.
+ */
 const ifNotZero = (...rules: readonly Rule[]) => when(field => !field.is('', false, null), ...rules);
 
 const listKeys: Rule = list => {
@@ -141,7 +144,8 @@ const oneStorageVersion: Rule = list => {
 
 const definitionName: Rule = spec => {
   const name = spec.root.at('metadata.name');
-  const [plural, group] = [spec.at('names.plural'), spec.at('group')];
+  const plural = spec.at('names.plural');
+  const group = spec.at('group');
   if (name.isSet && !name.is(`${plural.text}.${group.text}`)) {
     (name.text.startsWith(`${plural.text}.`) ? group : plural).refuse('mismatch', { field: 'metadata.name' });
   }

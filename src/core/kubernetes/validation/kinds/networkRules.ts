@@ -1,4 +1,7 @@
-/** Services, endpoints, ingresses and policies. Source: k8s.io/kubernetes, pkg/apis/{core,discovery,networking}/validation. */
+/**
+ * Services, endpoints, ingresses and policies. Source: k8s.io/kubernetes,
+ * pkg/apis/{core,discovery,networking}/validation.
+ */
 
 import { BlockList } from 'node:net';
 import { equalJson } from '../../json';

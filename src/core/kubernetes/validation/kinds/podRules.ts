@@ -1,5 +1,6 @@
 /** Pods and their templates. Source: k8s.io/kubernetes, pkg/apis/core/validation. */
 
+import { presentItems } from '../../../base/collections';
 import type { Field } from '../checkedField';
 import {
   dnsLabel,
@@ -77,7 +78,7 @@ const podUpdate: Rule = spec => {
   const mutable = 'containers.*.image initContainers.*.image activeDeadlineSeconds tolerations schedulingGates';
   // Admission restores these two fields if an edit removes them.
   const restored = words('priority preemptionPolicy').filter(name => !spec.at(name).isSet);
-  immutableExcept([mutable, ...(isGated ? [placement] : []), ...restored].join(' '))(spec);
+  immutableExcept(presentItems([mutable, isGated && placement, ...restored]).join(' '))(spec);
 };
 
 const onlyShortened: Rule = deadline =>
