@@ -8,7 +8,9 @@ export type Flags = ReadonlyMap<string, string>;
 
 /** What starts etcd. */
 export interface Launcher {
-  /** A `parkedManifest` is outside the folder that the kubelet reads. With `service`, a different program starts etcd. */
+  /**
+   * A `parkedManifest` is outside the folder that the kubelet reads. With `service`, a different program starts etcd.
+   */
   readonly kind: 'manifest' | 'parkedManifest' | 'unit' | 'service';
   readonly path?: string;
   /** When the manifest was last changed, in milliseconds since 1970. */
@@ -94,7 +96,10 @@ export interface NodeProfile {
   readonly servesKubernetes: boolean;
 }
 
-/** Returns false for a machine without a trace of a member, such as a bastion or a control plane node with an external etcd. */
+/**
+ * Returns false for a machine without a trace of a member, such as a bastion or a control plane node with an external
+ * etcd.
+ */
 export function hasMember({ launcher, isRunning, databases, servesKubernetes }: NodeProfile): boolean {
   const isConfigured = launcher !== undefined && launcher.kind !== 'service';
   return isConfigured || isRunning === true || databases.length > 0 || servesKubernetes;

@@ -24,9 +24,9 @@ export function isLocalStep({ kind, node }: NodeStep): boolean {
 }
 
 /**
- * Returns a script in which each command runs only if those before it have succeeded, whatever the options of the shell. It is one
- * subshell: a part of it runs nothing, and it neither ends nor changes the shell into which it is pasted. It has no comments, because an
- * interactive zsh would run them.
+ * Returns a script in which each command runs only if those before it have succeeded, whatever the options of the
+ * shell. It is one subshell: a part of it runs nothing, and it neither ends nor changes the shell into which it is
+ * pasted. It has no comments, because an interactive zsh would run them.
  */
 export function writeScript(node: NodeSetup, run: string, commands: Commands): string {
   const all = [...checkBlanks([...defineNames(node, run, commands), ...commands].join()), ...commands];

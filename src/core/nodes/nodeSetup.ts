@@ -1,4 +1,6 @@
-/** The distributions that have procedures, as `--system` names them. The compiler asks for all that a new one requires. */
+/**
+ * The distributions that have procedures, as `--system` names them. The compiler asks for all that a new one requires.
+ */
 export const systems = ['kubeadm', 'systemd', 'k0s', 'k3s', 'rke2', 'openshift', 'talos'] as const;
 export type System = (typeof systems)[number];
 

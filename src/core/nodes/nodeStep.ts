@@ -1,4 +1,7 @@
-/** Steps on a node are data. A driver turns each into commands, which are the same whether they are printed or carried out. */
+/**
+ * Steps on a node are data. A driver turns each into commands, which are the same whether they are printed or carried
+ * out.
+ */
 
 import type { NodeSetup } from './nodeSetup';
 
@@ -9,7 +12,10 @@ interface Through {
   readonly through: readonly string[];
 }
 
-/** Without an ID in hexadecimal digits, the step looks for the member at `listedUrl`, or else at the peer URL of the node. */
+/**
+ * Without an ID in hexadecimal digits, the step looks for the member at `listedUrl`, or else at the peer URL of the
+ * node.
+ */
 export interface ListedAs {
   readonly id?: string | undefined;
   readonly listedUrl?: string | undefined;
@@ -41,8 +47,8 @@ export interface StepFields {
   /** Proves that at least `minMembers` others work, belong to one cluster, and are its majority. */
   requireMajority: Through & { readonly minMembers: number; readonly clusterId?: string | undefined };
   /**
-   * A log can be outdated, or forged by a client. A member that serves alone under `clusterId` counts as down: an emptied first node of
-   * kubeadm does that at each start, until the leader reaches it.
+   * A log can be outdated, or forged by a client. A member that serves alone under `clusterId` counts as down: an
+   * emptied first node of kubeadm does that at each start, until the leader reaches it.
    */
   requireDown: { readonly clusterId?: string | undefined };
   /** Proves that the machines of some members answer no packet of this node. */
@@ -52,7 +58,10 @@ export interface StepFields {
   /** Checks that the data directory has room for a database of this size, beside the old data. */
   checkSpace: { readonly bytes: number };
   requireNoLaterWrites: { readonly revision: number };
-  /** Checks that a node whose distribution manages its members is configured for joining the others, or else for a restore. */
+  /**
+   * Checks that a node whose distribution manages its members is configured for joining the others, or else for a
+   * restore.
+   */
   checkRole: { readonly joins: boolean };
   saveSnapshot: object;
   /** Restores the uploaded snapshot beside the current data. */
@@ -91,7 +100,10 @@ export interface StepFields {
   addMember: Through;
   promoteMember: Through & ListedAs;
   updateMember: Through & ListedAs;
-  /** Compacts all history, and defragments one member at a time. With an ID in hexadecimal digits, only that member may answer. */
+  /**
+   * Compacts all history, and defragments one member at a time. With an ID in hexadecimal digits, only that member may
+   * answer.
+   */
   freeSpace: Through & Pick<ListedAs, 'id'>;
   disarmAlarms: Partial<Through>;
 

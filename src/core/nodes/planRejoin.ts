@@ -1,5 +1,6 @@
 /** The steps that give a member a new copy of the data. Source: etcd.io, "Runtime reconfiguration". */
 
+import { presentItems } from '../base/collections';
 import { formatInitialCluster, type NodeSetup, type Peer } from './nodeSetup';
 import { type ListedAs, type NodeStep, stepsOn } from './nodeStep';
 
@@ -42,12 +43,12 @@ export function rejoinWithEtcdctl(rejoin: Rejoin): readonly NodeStep[] {
 export function planJoin({ node, membership, through, others }: Omit<Rejoin, 'isServing'>): readonly NodeStep[] {
   const initialCluster =
     others.length > 0 ? formatInitialCluster([...others, node]) : 'the list that member add prints';
-  return [
-    ...(membership === 'added' ? [] : [{ kind: 'addMember', node, through } as const]),
+  return presentItems([
+    membership !== 'added' && ({ kind: 'addMember', node, through } as const),
     joinExisting(node, initialCluster),
     { kind: 'start', node },
     { kind: 'promoteMember', node, through },
-  ];
+  ]);
 }
 
 /** With these settings, a member that loses its data does not found an empty cluster. */

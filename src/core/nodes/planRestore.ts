@@ -31,8 +31,9 @@ const clockStart = Date.UTC(2026, 0, 1);
 const minBump = 1_000_000_000n;
 
 /**
- * Returns the revision with which a restored cluster starts. Clients trust what they remember of a revision, so none may be used twice
- * (kubernetes/kubernetes#118501). It follows the clock, so it is also above those of an earlier restore of which nothing is known.
+ * Returns the revision with which a restored cluster starts. Clients trust what they remember of a revision, so none
+ * may be used twice (kubernetes/kubernetes#118501). It follows the clock, so it is also above those of an earlier
+ * restore of which nothing is known.
  * @param known The highest revision that the snapshot or a member has.
  * @param now Milliseconds since 1970.
  */

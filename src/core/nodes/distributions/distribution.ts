@@ -23,7 +23,9 @@ export interface Layout {
   readonly client?: Required<ClientFiles>;
   /** The folders of the certificates that its API servers use. Defaults to that of `client`. */
   readonly certificateFolders?: readonly string[];
-  /** True if it has the certificates of a different distribution, so that only the lack of static Pods identifies it. */
+  /**
+   * True if it has the certificates of a different distribution, so that only the lack of static Pods identifies it.
+   */
   readonly lacksStaticPods?: boolean;
   /** Defaults to 2379. */
   readonly clientPort?: number;

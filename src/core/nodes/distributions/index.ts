@@ -83,7 +83,10 @@ export function distributionOf({ system }: Pick<NodeSetup, 'system'>): Distribut
   return system === 'other' ? other : distributions[system];
 }
 
-/** Returns what runs the member of a node that was probed. A unit also counts beside the files of a distribution, as with Kubespray. */
+/**
+ * Returns what runs the member of a node that was probed. A unit also counts beside the files of a distribution, as
+ * with Kubespray.
+ */
 export function identifySystem({ launcher, distribution }: NodeProfile): System | undefined {
   if (launcher?.kind === 'unit') {
     return 'systemd';

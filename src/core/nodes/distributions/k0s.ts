@@ -1,6 +1,7 @@
 /**
- * k0s, whose controllers write the flags of etcd and join with a token. Tried once by hand, on three controllers of k0s 1.34.10 without workers.
- * Source: k0sproject/k0s, docs/backup.md, docs/remove_controller.md, pkg/backup and pkg/component/controller/etcd.go.
+ * k0s, whose controllers write the flags of etcd and join with a token. Tried once by hand, on three controllers of k0s
+ * 1.34.10 without workers. Source: k0sproject/k0s, docs/backup.md, docs/remove_controller.md, pkg/backup and
+ * pkg/component/controller/etcd.go.
  */
 
 import { shellWord } from '../../base/shellWord';

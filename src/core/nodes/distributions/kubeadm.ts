@@ -1,5 +1,6 @@
 /** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
 
+import { presentItems } from '../../base/collections';
 import { shellWord } from '../../base/shellWord';
 import {
   checkDataOwner,
@@ -44,7 +45,9 @@ import { clientIn, type Distribution, kubeadmCertificateFolders, usualDataDirect
 
 export const pki = '/etc/kubernetes/pki';
 
-/** The name of each certificate in the commands of kubeadm, and the paths of its pair and of its CA below {@link pki}. */
+/**
+ * The name of each certificate in the commands of kubeadm, and the paths of its pair and of its CA below {@link pki}.
+ */
 export const kubeadmCertificates = {
   server: { name: 'etcd-server', pair: 'etcd/server', ca: 'etcd/ca' },
   peer: { name: 'etcd-peer', pair: 'etcd/peer', ca: 'etcd/ca' },
@@ -60,7 +63,10 @@ const requireKubeletCertificate = check(
   'The client certificate of the kubelet has expired. Replace it first.',
 );
 
-/** Edits a copy, because the kubelet would also read the temporary file of `sed -i`. It ignores names that begin with a dot. */
+/**
+ * Edits a copy, because the kubelet would also read the temporary file of `sed -i`. It ignores names that begin with a
+ * dot.
+ */
 function editManifest(...expressions: readonly string[]): Commands {
   const copy = `"\${manifest%/*}/.etcd.new"`;
   return [
@@ -106,21 +112,19 @@ const driver: Driver = {
     printLog: `${listLogs} | head -n 2 | tac | xargs -r tail -qn 100`,
     hasGivenUp: 'false',
   })),
-  prepare: ({ node }) => [
-    findManifest,
-    ...(node.peerUrl === blanks.peerUrl
-      ? []
-      : [
-          check(
-            `grep -qF -e ${shellWord(`- --initial-advertise-peer-urls=${node.peerUrl}`)} "$manifest"`,
-            `This is not the node with the peer URL ${node.peerUrl}.`,
-          ),
-        ]),
-    createWorkFolder,
-    // The kubelet deletes the logs of a Pod within seconds after its manifest is gone.
-    `find /var/log/pods -maxdepth 1 -name 'kube-system_etcd-*' -exec cp -rL {} "$work/" ';'`,
-    '[ -s "$work/etcd.yaml" ] || cp "$manifest" "$work/"',
-  ],
+  prepare: ({ node }) =>
+    presentItems([
+      findManifest,
+      node.peerUrl !== blanks.peerUrl &&
+        check(
+          `grep -qF -e ${shellWord(`- --initial-advertise-peer-urls=${node.peerUrl}`)} "$manifest"`,
+          `This is not the node with the peer URL ${node.peerUrl}.`,
+        ),
+      createWorkFolder,
+      // The kubelet deletes the logs of a Pod within seconds after its manifest is gone.
+      `find /var/log/pods -maxdepth 1 -name 'kube-system_etcd-*' -exec cp -rL {} "$work/" ';'`,
+      '[ -s "$work/etcd.yaml" ] || cp "$manifest" "$work/"',
+    ]),
   // kubeadm installs neither etcdctl nor etcdutl. Those of the image have the release of the member.
   provideTools: () => [
     findManifest,

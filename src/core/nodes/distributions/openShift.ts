@@ -1,4 +1,7 @@
-/** OpenShift, with the scripts of its operator. Not run on it. Source: openshift/cluster-etcd-operator, bindata/etcd, releases 4.14 to 4.18. */
+/**
+ * OpenShift, with the scripts of its operator. Not run on it. Source: openshift/cluster-etcd-operator, bindata/etcd,
+ * releases 4.14 to 4.18.
+ */
 
 import { commonDriver, createWorkFolder, isStopped } from '../drivers/commonDriver';
 import { parkManifest } from '../drivers/controlPlaneSteps';

@@ -1,6 +1,7 @@
 /**
- * k3s and RKE2, which manage their members themselves. Not run on them. Sources: k3s-io/docs, docs/cli/etcd-snapshot.md (1097d66e);
- * rancher/rke2-docs, docs/datastore/backup_restore.md (073b30da); k3s-io/k3s, pkg/etcd/etcd.go and pkg/cli/server/server.go.
+ * k3s and RKE2, which manage their members themselves. Not run on them. Sources: k3s-io/docs, docs/cli/etcd-snapshot.md
+ * (1097d66e); rancher/rke2-docs, docs/datastore/backup_restore.md (073b30da); k3s-io/k3s, pkg/etcd/etcd.go and
+ * pkg/cli/server/server.go.
  */
 
 import { shellWord } from '../../base/shellWord';
@@ -14,7 +15,8 @@ import { prepareFirstNode, type Restore, type RestoreSteps } from '../planRestor
 import { clientIn, type Distribution, type Layout } from './distribution';
 
 /** The folders above the data directory. `db` also has the snapshots of the server. */
-const [databaseFolder, serverFolder] = [`\${data%/etcd}`, `\${data%/db/etcd}`];
+const databaseFolder = `\${data%/etcd}`;
+const serverFolder = `\${data%/db/etcd}`;
 
 type Program = 'k3s' | 'rke2';
 
@@ -69,7 +71,8 @@ function createDriver(program: Program, unit: string): Driver {
       requireStopped,
       `[ ! -e "${databaseFolder}" ] || mv -T "${databaseFolder}" "${databaseFolder}.before-$run"`,
     ],
-    // The path must be absolute, because the server changes its folder first. With S3, it would search for the file there.
+    // The path must be absolute, because the server changes its folder first. With S3, it would search for the file
+    // there.
     resetCluster: () => [
       `token=$(cat "$work/token" 2>/dev/null || cat "${serverFolder}/token")`,
       `${program.toUpperCase()}_TOKEN=$token ${program} server --cluster-reset --cluster-reset-restore-path=${snapshotFile} --etcd-s3=false`,

@@ -1,5 +1,9 @@
-/** etcd as a unit of systemd. Its settings can be flags, variables or a configuration file, so they are looked up on the node. */
+/**
+ * etcd as a unit of systemd. Its settings can be flags, variables or a configuration file, so they are looked up on the
+ * node.
+ */
 
+import { presentItems } from '../../base/collections';
 import { shellWord } from '../../base/shellWord';
 import {
   checkDataOwner,
@@ -25,7 +29,9 @@ const dropIns = ({ unit }: NodeSetup) => shellWord(`/etc/systemd/system/${unit}.
 const findProgram = (node: NodeSetup) =>
   `program=$(${show(node, 'ExecStart')} | sed -n 's/^{ path=\\([^ ]*\\).*/\\1/p')`;
 
-/** Sets the arguments of the shell to the files of the unit, and `$config` to its `--config-file`, which is among them. */
+/**
+ * Sets the arguments of the shell to the files of the unit, and `$config` to its `--config-file`, which is among them.
+ */
 export function findSettings(node: NodeSetup): Commands {
   return [
     `set -- $(${show(node, 'FragmentPath,DropInPaths,EnvironmentFiles')} | grep -o '/[^ ]*' | xargs -r ls -d 2>/dev/null)`,
@@ -37,7 +43,9 @@ export function findSettings(node: NodeSetup): Commands {
 
 const variableName = (flag: string) => `ETCD_${flag.replaceAll('-', '_').toUpperCase()}`;
 
-/** Returns an expression for what comes before the value of a setting, in each of its forms. A flag can have one dash. */
+/**
+ * Returns an expression for what comes before the value of a setting, in each of its forms. A flag can have one dash.
+ */
 function settingPattern(flag: string): string {
   return String.raw`^([^#]*([- ]-${flag}[= ]+|\b${variableName(flag)}=)|${flag}: *)[\x22\x27]?`;
 }
@@ -78,20 +86,19 @@ const driver: Driver = {
     printLog: `journalctl -u ${shellWord(node.unit)} -n 200 -o cat`,
     hasGivenUp: `systemctl is-failed -q ${shellWord(node.unit)}`,
   })),
-  prepare: ({ node }) => [
-    // Without a setting, the peer URL is at localhost.
-    ...(node.peerUrl === blanks.peerUrl || hostOf(node.peerUrl) === 'localhost'
-      ? []
-      : [
-          check(
+  prepare: ({ node }) =>
+    presentItems([
+      // Without a setting, the peer URL is at localhost.
+      node.peerUrl === blanks.peerUrl || hostOf(node.peerUrl) === 'localhost'
+        ? undefined
+        : check(
             `${readSetting('initial-advertise-peer-urls')} |\n  grep -qF -e ${shellWord(node.peerUrl)} -e '$' -e %`,
             `The unit ${node.unit} of this machine does not have the peer URL ${node.peerUrl}.`,
           ),
-        ]),
-    createWorkFolder,
-    `journalctl -u ${shellWord(node.unit)} -n 10000 -o short-iso >>"$work/etcd.log"`,
-    '[ -e "$work/settings.tar" ] || { tar -chPf "$work/partial" "$@" && mv "$work/partial" "$work/settings.tar"; }',
-  ],
+      createWorkFolder,
+      `journalctl -u ${shellWord(node.unit)} -n 10000 -o short-iso >>"$work/etcd.log"`,
+      '[ -e "$work/settings.tar" ] || { tar -chPf "$work/partial" "$@" && mv "$work/partial" "$work/settings.tar"; }',
+    ]),
   provideTools: ({ node }) => [
     findProgram(node),
     ...linkTools(`"\${program%/*}"`),

@@ -1,4 +1,7 @@
-/** Talos has no shell, so these commands run on the user's machine. Not run on it. Source: siderolabs/talos, "Disaster Recovery". */
+/**
+ * Talos has no shell, so these commands run on the user's machine. Not run on it. Source: siderolabs/talos, "Disaster
+ * Recovery".
+ */
 
 import { shellWord } from '../../base/shellWord';
 import { commonDriver } from '../drivers/commonDriver';

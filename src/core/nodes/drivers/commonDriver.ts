@@ -1,5 +1,9 @@
-/** The steps that are the same wherever etcdctl and the data directory can be reached. Source: etcd.io, "Operations guide". */
+/**
+ * The steps that are the same wherever etcdctl and the data directory can be reached. Source: etcd.io, "Operations
+ * guide".
+ */
 
+import { presentItems } from '../../base/collections';
 import { shellWord, singleQuoted } from '../../base/shellWord';
 import type { NodeSetup } from '../nodeSetup';
 import type { ListedAs, NodeStep } from '../nodeStep';
@@ -8,9 +12,14 @@ import { type Commands, check, type Driver, findWorkFolder, patience, snapshotFi
 import { launchCommand } from './launchCommand';
 
 /** The data directory itself stays: it can be a mount point, and a kubelet would create an empty one. */
-const [member, former, staged] = ['"$data/member"', '"$data/member.before-$run"', '"$data/staged-$run"'];
+const member = '"$data/member"';
+const former = '"$data/member.before-$run"';
+const staged = '"$data/staged-$run"';
 
-/** A member holds a lock on its database for as long as it runs (etcd-io/bbolt, bolt_unix.go). With a path, flock would create it. */
+/**
+ * A member holds a lock on its database for as long as it runs (etcd-io/bbolt, bolt_unix.go). With a path, flock would
+ * create it.
+ */
 export const isStopped = '{ [ ! -e "$data/member/snap/db" ] || flock -n 0 <"$data/member/snap/db"; }';
 export const requireStopped = check(isStopped, 'etcd still uses its data directory.');
 export const createWorkFolder = '(umask 077 && mkdir -p "$work/bin")';
@@ -28,7 +37,10 @@ export const etcdctl = '"$work"/bin/etcdctl';
 const etcdutl = '"$work"/bin/etcdutl';
 export const hasTools = `[ -e ${etcdctl} ] && ${etcdctl} version`;
 
-/** Returns the commands that provide the tools from the first place that only root can change. @param folder Quoted; searched first. */
+/**
+ * Returns the commands that provide the tools from the first place that only root can change.
+ * @param folder Quoted; searched first.
+ */
 export function linkTools(folder = '/usr/local/bin'): Commands {
   return [
     `for tool in etcdctl etcdutl; do for place in ${folder}/$tool $tool /usr/local/bin/$tool\n  do [ -e "$work/bin/$tool" ] || ! is_trusted "$place" || ln -sf "$found" "$work/bin/$tool"; done; done`,
@@ -55,8 +67,8 @@ function etcdctlAt(endpoints: readonly string[]): string {
 const pickField = (name: string) => `sed -n 's/^"${name}" : //p'`;
 
 /**
- * Returns a command that succeeds if a member reaches a majority. `endpoint health` would also fail for an alarm. Since 3.5, etcdctl
- * lists the members with a linearizable read.
+ * Returns a command that succeeds if a member reaches a majority. `endpoint health` would also fail for an alarm. Since
+ * 3.5, etcdctl lists the members with a linearizable read.
  */
 function hasQuorum(endpoint: string): string {
   const client = etcdctlAt([endpoint]);
@@ -78,7 +90,8 @@ function findRow({
   id,
   listedUrl,
 }: Pick<NodeStep<'addMember'>, 'node' | 'through'> & ListedAs): Commands {
-  const [column, value] = id === undefined ? [4, listedUrl ?? node.peerUrl] : [1, id];
+  const column = id === undefined ? 4 : 1;
+  const value = id === undefined ? (listedUrl ?? node.peerUrl) : id;
   return [
     `members=$(${etcdctlAt(through)} member list)`,
     `row=$(printf '%s\\n' "$members" | awk -F', ' -v wanted=${shellWord(value)} '$${column} == wanted ""')`,
@@ -88,8 +101,8 @@ function findRow({
 const rowId = `"\${row%%,*}"`;
 
 /**
- * Repeats a change of the members until the list shows it. etcd refuses one for five seconds after a member has connected, and its
- * answer can be lost.
+ * Repeats a change of the members until the list shows it. etcd refuses one for five seconds after a member has
+ * connected, and its answer can be lost.
  */
 function changeMembers(
   step: Parameters<typeof findRow>[0],
@@ -131,7 +144,9 @@ export interface StartWatch {
   readonly hasGivenUp: string;
 }
 
-/** The first start that is seen can be from before, and a member that joins can fail once while the others learn of it. */
+/**
+ * The first start that is seen can be from before, and a member that joins can fail once while the others learn of it.
+ */
 const maxStarts = 3;
 
 function watchStarts({ identifyStart, printLog, hasGivenUp }: StartWatch): string {
@@ -163,11 +178,11 @@ export function waitingSteps(findWatch: (node: NodeSetup) => StartWatch | undefi
 
 export const commonDriver = {
   rebuild: ({ file, sources, bump }) => [
-    [
+    presentItems([
       `etcdscope snapshot rebuild ${shellWord(file)}`,
       ...sources.map(path => `--from ${shellWord(path)}`),
-      ...(bump === undefined ? [] : [`--bump-revision=${bump}`]),
-    ].join(' '),
+      bump !== undefined && `--bump-revision=${bump}`,
+    ]).join(' '),
   ],
   upload: ({ node, file }, run) => {
     const folder = findWorkFolder(node, run);
@@ -296,12 +311,13 @@ export const commonDriver = {
       patience.start,
     );
   },
-  freeSpace: ({ through, id }) => [
-    ...(id === undefined ? [] : [requireMember(through, id)]),
-    `revision=$(${etcdctlAt(through.slice(0, 1))} endpoint status -w fields | ${pickField('Revision')})`,
-    `${etcdctlAt(through.slice(0, 1))} compact --physical --command-timeout=10m "$revision" 2>&1 | grep -E 'compacted revision|been compacted'`,
-    ...through.map(endpoint => `${etcdctlAt([endpoint])} defrag --command-timeout=10m`),
-  ],
+  freeSpace: ({ through, id }) =>
+    presentItems([
+      id !== undefined && requireMember(through, id),
+      `revision=$(${etcdctlAt(through.slice(0, 1))} endpoint status -w fields | ${pickField('Revision')})`,
+      `${etcdctlAt(through.slice(0, 1))} compact --physical --command-timeout=10m "$revision" 2>&1 | grep -E 'compacted revision|been compacted'`,
+      ...through.map(endpoint => `${etcdctlAt([endpoint])} defrag --command-timeout=10m`),
+    ]),
   disarmAlarms: ({ node, through = [node.endpoint] }) => [`${etcdctlAt(through)} alarm disarm`],
   keepCertificates: () => [],
   resumeProcess: () => ['pkill -CONT -x etcd'],

@@ -32,8 +32,8 @@ export function returnManifest(name: string): Commands {
 }
 
 /**
- * Returns a command that sends a signal, and succeeds if no process was left to receive it. Those with a separate network belong to
- * applications. This requires no crictl, which kubeadm no longer installs.
+ * Returns a command that sends a signal, and succeeds if no process was left to receive it. Those with a separate
+ * network belong to applications. This requires no crictl, which kubeadm no longer installs.
  * @param pattern Quoted.
  */
 export function signalAll(signal: 'TERM' | 'KILL', pattern: string): string {
@@ -43,7 +43,10 @@ export function signalAll(signal: 'TERM' | 'KILL', pattern: string): string {
 const hasApiServerUnit = 'systemctl cat kube-apiserver >/dev/null 2>&1';
 const hasApiServerPod = `[ -e ${manifests}/kube-apiserver.yaml ]`;
 
-/** Sets `$server` to the settings of the API server, and `$keys` to the path of its EncryptionConfiguration. Both can be empty. */
+/**
+ * Sets `$server` to the settings of the API server, and `$keys` to the path of its EncryptionConfiguration. Both can be
+ * empty.
+ */
 export const findEncryptionConfiguration: Commands = [
   `server=$({ cat ${manifests}/kube-apiserver.yaml || cat ${stoppedManifests}/kube-apiserver.yaml ||\n  systemctl cat kube-apiserver || true; } 2>/dev/null)`,
   String.raw`keys=$(echo "$server" | sed -nE 's,^[^#]*--encryption-provider-config[= ]"?(/[^ "\\]+).*,\1,p' | tail -n 1)`,

@@ -1,9 +1,10 @@
 /**
- * A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with GNU's tools. A step can be repeated after
- * it was interrupted, and it deletes only files that it has created itself.
+ * A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with GNU's tools. A step can
+ * be repeated after it was interrupted, and it deletes only files that it has created itself.
  *
- * `nodeScript.ts` chains the commands, and defines `$run`, `$work`, `$data`, `fail`, `within`, `pause` and the functions of
- * `ownership.ts` for them. `"$@"` are the files of a unit. Whatever changes the data directory runs with `as_owner`.
+ * `nodeScript.ts` chains the commands, and defines `$run`, `$work`, `$data`, `fail`, `within`, `pause` and the
+ * functions of `ownership.ts` for them. `"$@"` are the files of a unit. Whatever changes the data directory runs with
+ * `as_owner`.
  */
 
 import { shellWord } from '../../base/shellWord';

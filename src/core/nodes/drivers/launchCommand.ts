@@ -1,3 +1,4 @@
+import { presentItems } from '../../base/collections';
 import { shellWord } from '../../base/shellWord';
 import type { NodeStep } from '../nodeStep';
 
@@ -11,7 +12,7 @@ export function launchCommand({ node, initialCluster, quota }: NodeStep<'launch'
     `--${prefix}trusted-ca-file=/etc/etcd/ca.crt`,
     `--${prefix}client-cert-auth`,
   ];
-  const flags = [
+  const flags = presentItems([
     `--name=${shellWord(name)}`,
     `--data-dir=${shellWord(dataDirectory)}`,
     `--initial-advertise-peer-urls=${shellWord(peerUrls.join(','))}`,
@@ -20,16 +21,16 @@ export function launchCommand({ node, initialCluster, quota }: NodeStep<'launch'
     `--listen-client-urls=${shellWord(listenUrls([clientUrl]))}`,
     `--initial-cluster=${shellWord(initialCluster)}`,
     '--initial-cluster-state=existing',
-    ...(quota === undefined ? [] : [`--quota-backend-bytes=${quota}`]),
+    quota !== undefined && `--quota-backend-bytes=${quota}`,
     ...(peerUrls.some(url => url.startsWith('https:')) ? certificates('peer-', 'peer') : []),
     ...(clientUrl.startsWith('https:') ? certificates('', 'server') : []),
-  ];
+  ]);
   return ['etcd', ...flags].join(' \\\n  ');
 }
 
 /**
- * Returns where a member listens, for its advertised URLs. etcd accepts IP addresses only, not host names. Listening on all
- * addresses of a port includes each of them.
+ * Returns where a member listens, for its advertised URLs. etcd accepts IP addresses only, not host names. Listening on
+ * all addresses of a port includes each of them.
  */
 function listenUrls(urls: readonly string[]): string {
   const places = urls
