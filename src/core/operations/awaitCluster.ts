@@ -30,8 +30,8 @@ const checkInterval = 500;
 const memberListPatience = 3000;
 
 /**
- * Checks the members again and again until there is no surprise: a single check can fail because of a short election or a slow
- * answer.
+ * Checks the members again and again until there is no surprise: a single check can fail because of a short election or
+ * a slow answer.
  * @throws {EtcdscopeError} `operation.stopped` with the last surprise; `cancelled`.
  */
 export async function awaitCluster(
@@ -87,8 +87,8 @@ export async function checkPlan(store: EtcdReader, plan: Plan, options: AwaitOpt
 }
 
 /**
- * Sends a change of the members again as long as etcd refuses it because they have not been connected long enough, or because a
- * learner has not caught up. A refusal changes nothing, but the cluster can change in the meantime.
+ * Sends a change of the members again as long as etcd refuses it because they have not been connected long enough, or
+ * because a learner has not caught up. A refusal changes nothing, but the cluster can change in the meantime.
  * @param step is checked again before each attempt but the first.
  * @throws {EtcdscopeError} `operation.stopped` if it still refuses after the usual patience; the errors of the change.
  */
@@ -114,7 +114,8 @@ export async function onceConnected<Result>(
 }
 
 /**
- * Waits until a member is sending no snapshot. Until that is sent, a defragmentation would block all requests to the member.
+ * Waits until a member is sending no snapshot. Until that is sent, a defragmentation would block all requests to the
+ * member.
  * @param step is checked again after a wait.
  * @returns the milliseconds of the wait; 0 if there was none.
  * @throws {EtcdscopeError} `operation.stopped` if it still sends one after the usual patience; `cancelled`.

@@ -28,8 +28,8 @@ export type MemberChange =
   | { readonly kind: 'updatePeerUrls'; readonly member: bigint; readonly peerUrls: readonly string[] };
 
 /**
- * Returns the step that starts the member that joins with a change; undefined if none does. Its client URL is a suggestion, with the
- * scheme and the port of the others. Its quota is the largest that they report.
+ * Returns the step that starts the member that joins with a change; undefined if none does. Its client URL is a
+ * suggestion, with the scheme and the port of the others. Its quota is the largest that they report.
  */
 export function startOf(
   { members }: ClusterFacts,

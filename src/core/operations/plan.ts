@@ -1,6 +1,6 @@
 /**
- * A plan is data: steps with what each of them changes, made from facts by a pure function. `runPlan` carries it out, after
- * checking before each step that the cluster is still as the plan expects.
+ * A plan is data: steps with what each of them changes, made from facts by a pure function. `runPlan` carries it out,
+ * after checking before each step that the cluster is still as the plan expects.
  */
 import type { AlarmType } from '../health/healthFacts';
 
@@ -37,7 +37,9 @@ export interface PlanMember {
   readonly isLearner: boolean;
   /** In bytes; undefined if unknown. */
   readonly quota?: number;
-  /** True if the plan takes into account that it does not answer. All other members must be healthy before each step. */
+  /**
+   * True if the plan takes into account that it does not answer. All other members must be healthy before each step.
+   */
   readonly isAbsent?: boolean;
 }
 
@@ -47,7 +49,10 @@ export interface Plan {
   /** The members of the cluster. If one is added or removed, the plan is outdated. */
   readonly members: readonly PlanMember[];
   readonly steps: readonly PlanStep[];
-  /** Set if the data of the members is known to differ. It is no obstacle: a cluster that is out of space has to be compacted anyway. */
+  /**
+   * Set if the data of the members is known to differ. It is no obstacle: a cluster that is out of space has to be
+   * compacted anyway.
+   */
   readonly hasDifferentData?: true;
   /** Set if the connection shows only the namespace of a gRPC proxy, while the steps affect all keys. */
   readonly exceedsNamespace?: true;

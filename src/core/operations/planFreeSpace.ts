@@ -1,3 +1,4 @@
+import { presentItems } from '../base/collections';
 import { hashKv } from '../health/checks/alarms';
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
 import type { HealthCheck } from '../health/healthReport';
@@ -10,8 +11,8 @@ import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan
 /** How far {@link planFreeSpace} compacts, and which quota it assumes. */
 export interface FreeSpaceOptions {
   /**
-   * The revisions before this one are removed; 0n removes none. Defaults to the current revision, unless the cluster was
-   * compacted recently.
+   * The revisions before this one are removed; 0n removes none. Defaults to the current revision, unless the cluster
+   * was compacted recently.
    */
   readonly compactRevision?: bigint;
   /** How far history reaches back from now after that, in milliseconds; absent if unknown. */
@@ -37,7 +38,9 @@ export interface SpaceForecast {
   readonly quota?: number;
   readonly size: number;
   readonly inUse: number;
-  /** An estimate of the size after the plan. If `liveBytes` is unknown, and the plan compacts, the most that it can be. */
+  /**
+   * An estimate of the size after the plan. If `liveBytes` is unknown, and the plan compacts, the most that it can be.
+   */
   readonly sizeAfter: number;
 }
 
@@ -68,7 +71,10 @@ export interface FreeSpacePlan extends Plan {
   /** What takes the largest part of the largest database. */
   readonly cause: SpaceCause;
   readonly space: readonly SpaceForecast[];
-  /** An estimate of the bytes that the keys and their current values take; absent if it is unknown before the compaction. */
+  /**
+   * An estimate of the bytes that the keys and their current values take; absent if it is unknown before the
+   * compaction.
+   */
   readonly liveBytes?: number;
   /** True if there is history that a compaction can remove. */
   readonly hasHistory: boolean;
@@ -87,20 +93,29 @@ export interface FreeSpacePlan extends Plan {
 /** A defragmentation that frees a smaller share of a database is not worth the pause. */
 const minReclaimableShare = 0.1;
 
-/** Milliseconds. Kubernetes compacts every five minutes, and keeps as much history. Removing that makes its clients start anew. */
+/**
+ * Milliseconds. Kubernetes compacts every five minutes, and keeps as much history. Removing that makes its clients
+ * start anew.
+ */
 const recentHistory = 10 * 60 * 1000;
 
-/** Bytes that etcd stores for each key besides the key and its value: revisions, version, lease, and the record's own header. */
+/**
+ * Bytes that etcd stores for each key besides the key and its value: revisions, version, lease, and the record's own
+ * header.
+ */
 const bytesPerKey = 70;
-/** How full the pages of a database are after a defragmentation (etcd-io/etcd, server/storage/backend/backend.go, defragdb). */
+/**
+ * How full the pages of a database are after a defragmentation (etcd-io/etcd, server/storage/backend/backend.go,
+ * defragdb).
+ */
 const pageFill = 0.9;
 
 const maxLargest = 5;
 
 /**
- * Plans how to free space in the databases of a cluster, in the order that interrupts its clients the least: compact, defragment
- * the followers one by one, move leadership to one of them, defragment the old leader, disarm the alarm NOSPACE, prove that
- * writes work. If the alarm has outlasted its cause, and no history is chosen, only the last two.
+ * Plans how to free space in the databases of a cluster, in the order that interrupts its clients the least: compact,
+ * defragment the followers one by one, move leadership to one of them, defragment the old leader, disarm the alarm
+ * NOSPACE, prove that writes work. If the alarm has outlasted its cause, and no history is chosen, only the last two.
  *
  * @param facts From `collectFacts`.
  * @returns A plan without steps if there are obstacles, or nothing to free.
@@ -149,13 +164,13 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
       ? members.filter(({ isAbsent }) => !isAbsent).map(({ id }) => id)
       : worthwhile(space);
   };
-  const changes: readonly PlanStep[] = [
-    ...(compactRevision > 0n ? [{ kind: 'compact', revision: compactRevision } as const] : []),
+  const changes: readonly PlanStep[] = presentItems([
+    compactRevision > 0n && ({ kind: 'compact', revision: compactRevision } as const),
     ...defragmentations(facts, chooseMembersToDefragment()),
     ...[...new Set(raised.map(({ memberId }) => memberId))].map(
       member => ({ kind: 'disarmAlarm', member, alarm: 'NOSPACE' }) as const,
     ),
-  ];
+  ]);
   return {
     ...plan,
     space: space.map(forecast =>
@@ -182,8 +197,8 @@ export function planOf(facts: ClusterFacts, steps: readonly PlanStep[], options:
 }
 
 /**
- * Like {@link planOf}, for Free Space and for each of its steps on its own, so that they follow one rule: a member that is down prevents
- * them, unless etcd is out of space.
+ * Like {@link planOf}, for Free Space and for each of its steps on its own, so that they follow one rule: a member that
+ * is down prevents them, unless etcd is out of space.
  */
 export function maintenancePlanOf(
   facts: AlarmedFacts,
@@ -235,7 +250,10 @@ function compactRevisionOf(
   return isRecent || currentRevision <= last ? 0n : currentRevision;
 }
 
-/** Estimates the pages that all keys and their current values need. Returns undefined if a sample of them was not typical. */
+/**
+ * Estimates the pages that all keys and their current values need. Returns undefined if a sample of them was not
+ * typical.
+ */
 function liveBytesOf({ kubernetes, otherPrefixes, valueSizes, members }: HealthFacts): number | undefined {
   const { bytes, count: keys = 0 } = valueSizes?.value ?? {};
   if (bytes !== undefined) {
@@ -314,12 +332,12 @@ function obstaclesOf(
     .map((member): PlanObstacle => ({ reason: silenceOf(member), member: member.id }));
   const corrupt = (alarmList.value ?? members.flatMap(({ alarms }) => alarms)).find(({ type }) => type === 'CORRUPT');
   const withoutQuota = isFull ? planned.find(({ quota, isAbsent }) => quota === undefined && !isAbsent) : undefined;
-  return [
-    ...(quorum?.isProven ? [] : [{ reason: 'noQuorum' } as const]),
+  return presentItems([
+    !quorum?.isProven && ({ reason: 'noQuorum' } as const),
     ...unreachable,
-    ...(corrupt ? [{ reason: 'corrupt', member: corrupt.memberId } as const] : []),
-    ...(withoutQuota ? [{ reason: 'quotaUnknown', member: withoutQuota.id } as const] : []),
-  ];
+    corrupt && ({ reason: 'corrupt', member: corrupt.memberId } as const),
+    withoutQuota && ({ reason: 'quotaUnknown', member: withoutQuota.id } as const),
+  ]);
 }
 
 function silenceOf(member: MemberFacts): PlanObstacle['reason'] {
@@ -333,8 +351,8 @@ function silenceOf(member: MemberFacts): PlanObstacle['reason'] {
 }
 
 /**
- * Returns true for a member that is down, or has never started. While etcd refuses writes, waiting for it costs more than a pause of those that are left: without
- * space, it could not even be replaced.
+ * Returns true for a member that is down, or has never started. While etcd refuses writes, waiting for it costs more
+ * than a pause of those that are left: without space, it could not even be replaced.
  */
 function isDead(member: MemberFacts): boolean {
   const isSilent = member.endpoint === undefined || !member.status.value;
@@ -352,8 +370,8 @@ function worthwhile(space: readonly SpaceForecast[]): readonly bigint[] {
 }
 
 /**
- * Returns the steps that defragment members in the order that interrupts clients the least: the followers one by one, then the
- * leader, after one of the others has taken over.
+ * Returns the steps that defragment members in the order that interrupts clients the least: the followers one by one,
+ * then the leader, after one of the others has taken over.
  */
 export function defragmentations({ members, leader }: ClusterFacts, chosen: readonly bigint[]): readonly PlanStep[] {
   // A learner refuses it.
@@ -366,9 +384,9 @@ export function defragmentations({ members, leader }: ClusterFacts, chosen: read
   const candidates = members.filter(({ id, isLearner, status }) => id !== leader && !isLearner && status.value);
   // If possible, one that is defragmented before the leader.
   const successor = candidates.find(({ id }) => followers.includes(id)) ?? candidates[0];
-  return [
+  return presentItems([
     ...steps,
-    ...(successor ? [{ kind: 'moveLeader', member: leader, to: successor.id } as const] : []),
+    successor && ({ kind: 'moveLeader', member: leader, to: successor.id } as const),
     { kind: 'defragment', member: leader },
-  ];
+  ]);
 }

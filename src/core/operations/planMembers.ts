@@ -1,3 +1,4 @@
+import { presentItems } from '../base/collections';
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
 import { needsOwnHost } from '../health/members/ownNodes';
 import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
@@ -40,7 +41,9 @@ export interface MemberObstacle {
 /** A plan that changes the membership of a cluster. */
 export interface MemberPlan extends Plan {
   readonly change: MemberChange;
-  /** True if the members run on the nodes of the Kubernetes cluster that they serve, so that `kubeadm` can manage them. */
+  /**
+   * True if the members run on the nodes of the Kubernetes cluster that they serve, so that `kubeadm` can manage them.
+   */
   readonly runsOnNodes: boolean;
   /** True if the endpoints of the connection will no longer be those of the members. */
   readonly changesEndpoints: boolean;
@@ -53,8 +56,8 @@ export interface MemberPlan extends Plan {
 }
 
 /**
- * Plans a change of the members, in the order that keeps the most votes: a dead member is removed before a new one is added, a
- * healthy one after the new one has caught up. New members are learners until then.
+ * Plans a change of the members, in the order that keeps the most votes: a dead member is removed before a new one is
+ * added, a healthy one after the new one has caught up. New members are learners until then.
  *
  * @param facts From `collectMembers` or `collectFacts`.
  * @returns A plan without steps if there are obstacles.
@@ -114,7 +117,7 @@ function stepsOf({ members, leader }: ClusterFacts, change: MemberChange): reado
       ];
     }
     const { id: member, isLearner } = existing;
-    return [{ kind: 'awaitMember', member }, ...(isLearner ? [{ kind: 'promoteMember', member } as const] : [])];
+    return presentItems([{ kind: 'awaitMember', member }, isLearner && ({ kind: 'promoteMember', member } as const)]);
   };
   switch (change.kind) {
     case 'add': {
@@ -149,12 +152,13 @@ function stepsOf({ members, leader }: ClusterFacts, change: MemberChange): reado
 /** Without a leader, writes wait for an election. So leadership moves first. */
 function removal(members: readonly MemberFacts[], member: bigint, leader: bigint | undefined): readonly PlanStep[] {
   const successor = members.find(each => each.id !== member && !each.isLearner && !isSilent(each));
-  return [
-    ...(leader === member && successor && !members.some(each => each.id === member && isSilent(each))
-      ? [{ kind: 'moveLeader', member, to: successor.id } as const]
-      : []),
+  return presentItems([
+    leader === member &&
+      successor &&
+      !members.some(each => each.id === member && isSilent(each)) &&
+      ({ kind: 'moveLeader', member, to: successor.id } as const),
     { kind: 'removeMember', member },
-  ];
+  ]);
 }
 
 function forecastsOf(members: readonly PlanMember[], steps: readonly PlanStep[]): MemberPlan['forecasts'] {

@@ -1,6 +1,7 @@
 /**
- * While a member sends a snapshot, it cannot reuse the pages that writes and compactions free. A file without free pages then grows by more
- * than is written (etcd 3.5.16: by 143 MB for 80 MB), and at its quota the whole cluster refuses writes.
+ * While a member sends a snapshot, it cannot reuse the pages that writes and compactions free. A file without free
+ * pages then grows by more than is written (etcd 3.5.16: by 143 MB for 80 MB), and at its quota the whole cluster
+ * refuses writes.
  */
 
 import { EtcdscopeError } from '../base/errors';
@@ -21,7 +22,10 @@ export interface SaveSample {
   readonly total: number;
 }
 
-/** `quotaUnknown` if the size could not be compared with anything; `filled` if the cluster ran out of space during the save. */
+/**
+ * `quotaUnknown` if the size could not be compared with anything; `filled` if the cluster ran out of space during the
+ * save.
+ */
 export type QuotaWarning = 'quotaUnknown' | 'filled';
 
 /** Milliseconds. */
@@ -31,8 +35,8 @@ const answerMilliseconds = 5000;
 const recentMilliseconds = 4000;
 
 /**
- * Returns true if the database is growing, and would reach its quota before the save ends. A burst of writes often ends in time, so this
- * waits until half of the room is used up, or the quota is near.
+ * Returns true if the database is growing, and would reach its quota before the save ends. A burst of writes often ends
+ * in time, so this waits until half of the room is used up, or the quota is near.
  * @param initialSize Of the database, when the save has begun.
  * @param earlier A sample from a few seconds before `now`.
  */
@@ -75,7 +79,9 @@ export class QuotaGuard {
     return this.stopping.signal;
   }
 
-  /** Call it before the save begins. A cluster that is already full is not watched, because it needs its backup most. */
+  /**
+   * Call it before the save begins. A cluster that is already full is not watched, because it needs its backup most.
+   */
   async start({ signal, mayStop, isOfSender }: GuardOptions): Promise<void> {
     if (isOutOfSpace(this.before)) {
       return;

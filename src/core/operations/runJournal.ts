@@ -1,6 +1,6 @@
 /**
- * One guided operation at a time: a file for each cluster says which process works on it, and where it is. If the process ends in
- * the middle, the file stays, and the next start says what was done.
+ * One guided operation at a time: a file for each cluster says which process works on it, and where it is. If the
+ * process ends in the middle, the file stays, and the next start says what was done.
  */
 import { randomUUID } from 'node:crypto';
 import { link, rename, rm, stat, utimes } from 'node:fs/promises';
@@ -90,7 +90,10 @@ export class RunJournal {
   }
 }
 
-/** Returns where the last run on a cluster ended, if its process ended in the middle. Never throws: an unreadable journal counts as none. */
+/**
+ * Returns where the last run on a cluster ended, if its process ended in the middle. Never throws: an unreadable
+ * journal counts as none.
+ */
 export async function interruptedRun(
   clusterId: bigint,
   folder = sharedFolder('operations'),
@@ -110,8 +113,8 @@ async function isAlive(path: string): Promise<boolean> {
 }
 
 /**
- * Removes the file of a run that has ended. Of several processes that do so, one succeeds: each moves the file to a name of its
- * own, and puts it back if it belongs to a run that has just begun.
+ * Removes the file of a run that has ended. Of several processes that do so, one succeeds: each moves the file to a
+ * name of its own, and puts it back if it belongs to a run that has just begun.
  */
 async function removeEnded(path: string): Promise<void> {
   const moved = `${path}.${randomUUID()}`;

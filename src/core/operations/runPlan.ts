@@ -10,7 +10,9 @@ import { compact, endpointOf, runStep, soon, spaceIn } from './runStep';
 
 /** How the caller of {@link runPlan} confirms, follows and cancels a run. */
 export interface RunPlanOptions {
-  /** Called once, after the first check and before the first change. The plan is cancelled if it resolves with false. */
+  /**
+   * Called once, after the first check and before the first change. The plan is cancelled if it resolves with false.
+   */
   readonly confirm?: (plan: Plan) => boolean | Promise<boolean>;
   /** Called whenever a step begins, waits or ends. */
   readonly onEvent?: (event: PlanEvent) => void;
@@ -35,8 +37,8 @@ export interface PlanEvent {
 export interface StepReport {
   readonly step: PlanStep;
   /**
-   * `fulfilled`: nothing was to be done any more. `unknown`: the member may have carried it out, or may still be doing so.
-   * Absent before the step has ended.
+   * `fulfilled`: nothing was to be done any more. `unknown`: the member may have carried it out, or may still be doing
+   * so. Absent before the step has ended.
    */
   readonly outcome?: 'done' | 'fulfilled' | 'failed' | 'unknown';
   /** Milliseconds since 1970. */
@@ -70,7 +72,10 @@ export interface PlanReport {
   readonly endedAt: number;
   /** Of the steps that began. */
   readonly steps: readonly StepReport[];
-  /** Why it was stopped: `operation.stopped` with facts `reason`, see {@link Surprise}, and `member`, or the error of a call. */
+  /**
+   * Why it was stopped: `operation.stopped` with facts `reason`, see {@link Surprise}, and `member`, or the error of a
+   * call.
+   */
   readonly reason?: EtcdscopeError;
 }
 
@@ -82,8 +87,8 @@ const noticeablyFree = 0.9;
 const minNoticeableBytes = 256 * 1024;
 
 /**
- * Carries out a plan, step by step. Before each step it checks that the cluster is as the plan expects, and after each step it
- * waits until all members are healthy again. It stops at the first surprise, and never repeats a change.
+ * Carries out a plan, step by step. Before each step it checks that the cluster is as the plan expects, and after each
+ * step it waits until all members are healthy again. It stops at the first surprise, and never repeats a change.
  *
  * @throws {EtcdscopeError} `store.readOnly` before anything else. All other problems are in the report.
  */
@@ -213,8 +218,8 @@ class PlanRun {
   }
 
   /**
-   * After a restore, or behind the same address, there can be a different cluster with the same ids. Every read of the store
-   * recognizes that.
+   * After a restore, or behind the same address, there can be a different cluster with the same ids. Every read of the
+   * store recognizes that.
    */
   private async checkHistory(): Promise<void> {
     try {

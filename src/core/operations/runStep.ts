@@ -59,8 +59,8 @@ export async function runStep(
       await maintenance.moveLeader(leader, step.to, soon);
       break;
     case 'disarmAlarm': {
-      // Since the plan was made, other members can have raised NOSPACE too: each does with the first write that it is too large for.
-      // Another CORRUPT alarm is a different matter, which nobody has confirmed.
+      // Since the plan was made, other members can have raised NOSPACE too: each does with the first write that it is
+      // too large for. Another CORRUPT alarm is a different matter, which nobody has confirmed.
       const alarms = facts.members.flatMap(member => member.alarms);
       const raised = step.alarm === 'NOSPACE' ? alarms.filter(({ type }) => type === 'NOSPACE') : [];
       for (const memberId of new Set([step.member, ...raised.map(alarm => alarm.memberId)])) {
@@ -105,8 +105,8 @@ function votersOf({ members }: ClusterFacts): readonly MemberFacts[] {
 }
 
 /**
- * Waits until a member has received an entry that is newer than the step. A member that has caught up and then lost its connection to
- * the others still answers, and etcd would give it a vote.
+ * Waits until a member has received an entry that is newer than the step. A member that has caught up and then lost its
+ * connection to the others still answers, and etcd would give it a vote.
  */
 async function untilFollowing(
   id: bigint | undefined,
@@ -139,8 +139,8 @@ function newMember(id: bigint, progress: PlanInProgress): bigint {
 }
 
 /**
- * The plan names members as one endpoint has listed them. Before a change, the member that receives it must know them by the same
- * names and addresses.
+ * The plan names members as one endpoint has listed them. Before a change, the member that receives it must know them
+ * by the same names and addresses.
  */
 async function checkMember(
   endpoint: string,
@@ -163,8 +163,8 @@ async function checkMember(
 }
 
 /**
- * Compacts, and waits until each member has removed the revisions: they do so at their own pace. Asked again, a member answers that they are
- * compacted, once it is done. A learner refuses it, and follows the others.
+ * Compacts, and waits until each member has removed the revisions: they do so at their own pace. Asked again, a member
+ * answers that they are compacted, once it is done. A learner refuses it, and follows the others.
  * @returns the members that did not confirm it, although others did: the revisions are gone.
  * @throws the error of a member if none confirmed it.
  */
@@ -191,8 +191,8 @@ export async function compact(
 }
 
 /**
- * If the connection breaks, the member continues. Then its next answer shows whether it has finished: a member that was killed
- * in the middle returns with its old database.
+ * If the connection breaks, the member continues. Then its next answer shows whether it has finished: a member that was
+ * killed in the middle returns with its old database.
  */
 async function defragment(
   step: PlanStep & { readonly kind: 'defragment' },
@@ -223,8 +223,8 @@ async function defragment(
 }
 
 /**
- * Only its answer proves that a route leads to a member. A load balancer can send each call to a different one, and two of them must not be
- * busy at once.
+ * Only its answer proves that a route leads to a member. A load balancer can send each call to a different one, and two
+ * of them must not be busy at once.
  */
 async function checkEndpoint(endpoint: string, member: bigint, progress: PlanInProgress): Promise<void> {
   for (let count = 0; count < identifications; count++) {

@@ -17,8 +17,8 @@ const started = 'grpc_server_started_total';
 const handled = 'grpc_server_handled_total';
 
 /**
- * Returns true if a member is sending a snapshot to this process or to a different client. That of a different one is unknown if the member
- * does not report its metrics.
+ * Returns true if a member is sending a snapshot to this process or to a different client. That of a different one is
+ * unknown if the member does not report its metrics.
  */
 export async function isSendingSnapshot(
   access: MemberReader,

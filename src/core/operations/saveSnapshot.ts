@@ -57,9 +57,9 @@ export interface SavedSnapshot {
   readonly checksum: string;
   readonly status: SnapshotStatus;
   /**
-   * What the member itself reports, if it disagrees with the file: its revision before the snapshot, which the file does
-   * not reach, or the number of its keys at the revision of the file. The database of this member is then not to be
-   * trusted.
+   * What the member itself reports, if it disagrees with the file: its revision before the snapshot, which the file
+   * does not reach, or the number of its keys at the revision of the file. The database of this member is then not to
+   * be trusted.
    */
   readonly disagreement?: { readonly revision: bigint } | { readonly keys: number };
   /** Set if it is unknown which member has sent the file. */
@@ -80,10 +80,10 @@ const answerMilliseconds = 10_000;
  * Only the owner can read the file, because it contains every Secret. If the path ends in `.gz`, the file is compressed
  * after the member has sent everything: while it sends, it cannot reuse the pages of its database, which then grows.
  *
- * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `exists`, `wrongDigest`, `nearQuota`
- * (with `size` and `limit`) if the database would grow to its quota before the end, `tooLong` if the
- * member sends more than it announced, `corruptedDatabase` if the database of the member itself is corrupted, `noSpace`
- * (with `needed` and `free` bytes, if known), or an errno code; `snapshot.tooLarge` if it is too large to be checked; any
+ * @throws {EtcdscopeError} `snapshot.notSaved` with facts `path`, `endpoint` and `reason`: `exists`, `wrongDigest`,
+ * `nearQuota` (with `size` and `limit`) if the database would grow to its quota before the end, `tooLong` if the member
+ * sends more than it announced, `corruptedDatabase` if the database of the member itself is corrupted, `noSpace` (with
+ * `needed` and `free` bytes, if known), or an errno code; `snapshot.tooLarge` if it is too large to be checked; any
  * error of a call to the member; `operation.badInput` if a different member than `memberId` answers; `cancelled`.
  */
 export async function saveSnapshot(
@@ -198,15 +198,16 @@ class Saving {
   }
 
   /**
-   * Writes what the member sends, and returns its digest. The first chunk announces the size, which must fit on the disk.
-   * More is not accepted, so that a server cannot fill the disk with an endless stream.
+   * Writes what the member sends, and returns its digest. The first chunk announces the size, which must fit on the
+   * disk. More is not accepted, so that a server cannot fill the disk with an endless stream.
    */
   private async write(file: FileHandle, guard: QuotaGuard): Promise<Pick<SavedSnapshot, 'digest' | 'checksum'>> {
     const { onProgress, silentMilliseconds = defaultSilentMilliseconds } = this.options;
     const signal = AbortSignal.any([guard.signal, this.options.signal ?? guard.signal]);
     const digest = new SnapshotDigest();
     const writer = new BlockWriter(file);
-    let [done, nextProgress] = [0, 0];
+    let done = 0;
+    let nextProgress = 0;
     let total: number | undefined;
     for await (const chunk of this.access.snapshot(this.endpoint, { silentMilliseconds, signal })) {
       const { bytes, remaining } = chunk;
@@ -299,7 +300,8 @@ class Saving {
         readBack.update(bytes);
       }
     };
-    const [packed, checksum] = [await this.readStream(this.packed), createHash('sha256')];
+    const packed = await this.readStream(this.packed);
+    const checksum = createHash('sha256');
     const unpacking = pipeline(packed, createGunzip({ chunkSize: bufferBytes }), update, { signal });
     packed.on('data', bytes => checksum.update(bytes));
     await unpacking;
@@ -345,7 +347,9 @@ class Saving {
   }
 }
 
-/** Checks a stream whose last 32 bytes are the SHA-256 digest of all bytes before them, wherever the stream is divided. */
+/**
+ * Checks a stream whose last 32 bytes are the SHA-256 digest of all bytes before them, wherever the stream is divided.
+ */
 export class SnapshotDigest {
   private readonly hash = createHash('sha256');
   /** The last bytes so far, which can be the digest. */
@@ -389,8 +393,8 @@ export class BlockWriter {
   constructor(private readonly file: Pick<FileHandle, 'writev' | 'appendFile'>) {}
 
   /**
-   * Frees the bytes when they are written: the garbage collector would let 60 MB accumulate while a snapshot is received. Waits if the
-   * disk is slower than the caller, and throws its errors, possibly of earlier bytes.
+   * Frees the bytes when they are written: the garbage collector would let 60 MB accumulate while a snapshot is
+   * received. Waits if the disk is slower than the caller, and throws its errors, possibly of earlier bytes.
    */
   async add(bytes: Uint8Array): Promise<void> {
     this.chunks.push(bytes);

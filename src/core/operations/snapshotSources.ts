@@ -7,8 +7,9 @@ export type SnapshotSource = MemberFacts & { readonly endpoint: string };
 
 /**
  * Returns the members to save a snapshot from, those with the newest data first: the leader if there is a quorum, then
- * the members that have applied the most. If their data differs, a member of the majority comes before all of these. One
- * that was reached only through a proxy or a load balancer comes last, because any member can then send the snapshot.
+ * the members that have applied the most. If their data differs, a member of the majority comes before all of these.
+ * One that was reached only through a proxy or a load balancer comes last, because any member can then send the
+ * snapshot.
  * @throws {EtcdscopeError} the reason why no member can be reached.
  */
 export function snapshotSources(facts: ClusterFacts): readonly [SnapshotSource, ...SnapshotSource[]] {

@@ -1,3 +1,4 @@
+import { presentItems } from '../../base/collections';
 import {
   compareReleases,
   isUnknownRelease,
@@ -11,8 +12,8 @@ import { hasEtcdSettings, type RefusedFlag, refusedFlags } from './etcdFlags';
 import { compareRecords, type MemberRecords, type RecordDifferences } from './memberRecords';
 
 /**
- * The first release of the version before from which an upgrade is supported (etcd.io, "Upgrade etcd from v3.5 to v3.6" and "from v3.6 to
- * v3.7"). Earlier ones have bugs that appear during the upgrade.
+ * The first release of the version before from which an upgrade is supported (etcd.io, "Upgrade etcd from v3.5 to v3.6"
+ * and "from v3.6 to v3.7"). Earlier ones have bugs that appear during the upgrade.
  */
 const requiredReleases: Readonly<Record<string, Release>> = { '3.6': [3, 5, 32], '3.7': [3, 6, 11] };
 
@@ -78,8 +79,9 @@ export function clusterRelease({ members }: ClusterFacts): string | undefined {
 }
 
 /**
- * Returns the minor releases to which a cluster can change: the next one, and the one before, which is possible since 3.6 (etcd.io,
- * "Downgrading etcd clusters"). etcd supports one minor release at a time, and completes a change before it begins another one.
+ * Returns the minor releases to which a cluster can change: the next one, and the one before, which is possible since
+ * 3.6 (etcd.io, "Downgrading etcd clusters"). etcd supports one minor release at a time, and completes a change before
+ * it begins another one.
  */
 export function upgradeTargets(facts: ClusterFacts): readonly string[] {
   const from = clusterRelease(facts);
@@ -93,7 +95,7 @@ export function upgradeTargets(facts: ClusterFacts): readonly string[] {
   const isMixed = facts.members.some(member => minorOf(releaseOf(member) ?? parseMinor(from)) !== from);
   const [major, minor] = parseMinor(from);
   const known = newestReleases.map(minorOf);
-  return [`${major}.${minor + 1}`, ...(minor >= 6 && !isMixed ? [`${major}.${minor - 1}`] : [])].filter(target =>
+  return presentItems([`${major}.${minor + 1}`, minor >= 6 && !isMixed && `${major}.${minor - 1}`]).filter(target =>
     known.includes(target),
   );
 }
@@ -113,7 +115,10 @@ function parseMinor(release: string): Release {
   return [major, minor, 0];
 }
 
-/** Returns what would go wrong if the members changed to a different minor release, as far as it is visible from outside. */
+/**
+ * Returns what would go wrong if the members changed to a different minor release, as far as it is visible from
+ * outside.
+ */
 export function checkEtcdUpgrade(
   facts: ClusterFacts,
   { to, configurations = [], records = [] }: EtcdUpgradeOptions,
@@ -185,16 +190,16 @@ function clusterObstacles(facts: ClusterFacts): readonly UpgradeObstacle[] {
     alarms.set(type, (alarms.get(type) ?? new Set()).add(raisedBy ? nameOf(raisedBy) : memberId.toString(16)));
   }
   const downgrade = runningDowngrade(facts);
-  return [
-    ...(memberList.value ? [] : [{ id: 'membersUnknown' } as const]),
-    ...(conditionOf(facts).outage ? [{ id: 'noQuorum' } as const] : []),
-    ...(unreachable.length > 0 ? [{ id: 'unreachable', members: unreachable.map(nameOf) } as const] : []),
-    ...(unknown.length > 0 ? [{ id: 'unknown', members: unknown.map(nameOf) } as const] : []),
+  return presentItems([
+    !memberList.value && ({ id: 'membersUnknown' } as const),
+    conditionOf(facts).outage && ({ id: 'noQuorum' } as const),
+    unreachable.length > 0 && ({ id: 'unreachable', members: unreachable.map(nameOf) } as const),
+    unknown.length > 0 && ({ id: 'unknown', members: unknown.map(nameOf) } as const),
     ...[...alarms].map(([alarm, names]) => ({ id: 'alarm', alarm, members: [...names] }) as const),
-    ...(learners.length > 0 ? [{ id: 'learners', members: learners.map(nameOf) } as const] : []),
-    ...(downgrade ? [{ id: 'downgradeRunning', target: downgrade.targetVersion } as const] : []),
-    ...(quorum?.voters === 1 ? [{ id: 'singleMember' } as const] : []),
-  ];
+    learners.length > 0 && ({ id: 'learners', members: learners.map(nameOf) } as const),
+    downgrade && ({ id: 'downgradeRunning', target: downgrade.targetVersion } as const),
+    quorum?.voters === 1 && ({ id: 'singleMember' } as const),
+  ]);
 }
 
 function releaseObstacles(
@@ -207,15 +212,15 @@ function releaseObstacles(
     return release && required && compareReleases(release, required) < 0;
   });
   const names = outdated.map(namesIn(members));
-  return [
-    ...(required && outdated.length > 0
-      ? [{ id: 'outdated', members: names, required: required.join('.'), newest: newestOf(from) } as const]
-      : []),
+  return presentItems([
+    required &&
+      outdated.length > 0 &&
+      ({ id: 'outdated', members: names, required: required.join('.'), newest: newestOf(from) } as const),
     // etcd.io, "Upgrade etcd from 3.4 to 3.5": the format of the write-ahead log changed.
-    ...(from === '3.4' ? [{ id: 'authenticationFormat' } as const] : []),
+    from === '3.4' && ({ id: 'authenticationFormat' } as const),
     // Old records of members in the write-ahead log end their start (etcd-io/etcd#22804, fixed in 3.7.4).
-    ...(to === '3.7' && from !== to ? [{ id: 'firstReleases' } as const] : []),
-  ];
+    to === '3.7' && from !== to && ({ id: 'firstReleases' } as const),
+  ]);
 }
 
 function releaseOf({ status }: MemberFacts): Release | undefined {

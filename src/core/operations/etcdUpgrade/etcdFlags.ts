@@ -1,7 +1,7 @@
 /**
- * The flags that a minor release of etcd no longer has, with their replacements (etcd-io/etcd, server/etcdmain/config.go and
- * server/embed/config.go of the branches release-3.4 to release-3.7). 3.7 also dropped the two flags of the v2 discovery service, which
- * its upgrade guide does not list.
+ * The flags that a minor release of etcd no longer has, with their replacements (etcd-io/etcd,
+ * server/etcdmain/config.go and server/embed/config.go of the branches release-3.4 to release-3.7). 3.7 also dropped
+ * the two flags of the v2 discovery service, which its upgrade guide does not list.
  */
 const removedFlags: Readonly<Record<string, string>> = {
   '3.5': `debug=log-level log-output=log-outputs log-package-levels next-cluster-version-compatible
@@ -65,8 +65,8 @@ export interface RefusedFlag {
   /** The flag that replaces it, as `name` or `feature-gates=Name`. */
   readonly replacement?: string;
   /**
-   * True for a command line, with which etcd does not start. Unknown environment variables and keys of a configuration file are ignored,
-   * so that the setting has no effect.
+   * True for a command line, with which etcd does not start. Unknown environment variables and keys of a configuration
+   * file are ignored, so that the setting has no effect.
    */
   readonly isFatal: boolean;
   /** True if it is set to `false`. */
@@ -79,7 +79,8 @@ export function hasEtcdSettings(text: string): boolean {
 }
 
 /**
- * Returns the settings in the text of a manifest, a unit file or a configuration file that a release of etcd does not know.
+ * Returns the settings in the text of a manifest, a unit file or a configuration file that a release of etcd does not
+ * know.
  * @param change the minor releases, such as `3.6` and `3.7`.
  */
 export function refusedFlags(
@@ -93,7 +94,8 @@ export function refusedFlags(
     .filter(Boolean)
     .flatMap(row => {
       const equals = row.indexOf('=');
-      const [name, replacement] = equals < 0 ? [row] : [row.slice(0, equals), row.slice(equals + 1)];
+      const name = equals < 0 ? row : row.slice(0, equals);
+      const replacement = equals < 0 ? undefined : row.slice(equals + 1);
       const isFatal = new RegExp(`(?<![\\w-])--?${name}(?![\\w-])`).test(settings);
       const variable = `ETCD_${name.replaceAll('-', '_').toUpperCase()}`;
       const isIgnored = new RegExp(`(?<!\\w)${variable}(?!\\w)|^[ \\t]*["']?${name}["']?[ \\t]*:`, 'm').test(settings);

@@ -16,8 +16,9 @@ export interface RecordDifferences {
 }
 
 /**
- * Compares the members of a cluster with the bucket `members` in the database. etcd 3.5 reads its members from the older v2 store, and 3.6
- * from that bucket. Bugs let the two disagree (etcd-io/etcd#19557, #20793, #20967), and the cluster then changes during the upgrade.
+ * Compares the members of a cluster with the bucket `members` in the database. etcd 3.5 reads its members from the
+ * older v2 store, and 3.6 from that bucket. Bugs let the two disagree (etcd-io/etcd#19557, #20793, #20967), and the
+ * cluster then changes during the upgrade.
  */
 export function compareRecords(
   members: readonly ClusterMember[],
@@ -45,7 +46,8 @@ export interface ReadRecordsOptions {
 }
 
 /**
- * Reads the members that the database of each member lists. No call returns them, so that each member has to send a snapshot.
+ * Reads the members that the database of each member lists. No call returns them, so that each member has to send a
+ * snapshot.
  * @param path a file for the snapshots. It is deleted.
  * @throws EtcdscopeError the errors of `saveSnapshot`.
  */
