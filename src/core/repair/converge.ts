@@ -1,4 +1,7 @@
-/** The loop of a repair: observe, take the next safe action, observe again, until the cluster is healthy or a person must decide. */
+/**
+ * The loop of a repair: observe, take the next safe action, observe again, until the cluster is healthy or a person
+ * must decide.
+ */
 
 import {
   type Decisions,

@@ -1,4 +1,7 @@
-/** Whether a machine that is declared gone can still be running. The survivors can be the ones that are cut off, so this machine asks too. */
+/**
+ * Whether a machine that is declared gone can still be running. The survivors can be the ones that are cut off, so this
+ * machine asks too.
+ */
 
 import { isLoopback } from '../base/loopback';
 import type { Peer } from '../nodes/nodeSetup';

@@ -1,4 +1,7 @@
-/** Decides the next safe action for an observed cluster, and predicts its effect. A plan is these two in a loop. Nothing here changes a node. */
+/**
+ * Decides the next safe action for an observed cluster, and predicts its effect. A plan is these two in a loop. Nothing
+ * here changes a node.
+ */
 
 import { areMembersHealthy, doesMajorityAgree, isMajority, type MemberState } from '../health/members/memberState';
 import { addLogSpace } from '../nodes/drivers/commonDriver';

@@ -4,7 +4,8 @@ import { nodeFolder } from '../nodes/drivers/driver';
 export interface NodeShell {
   /**
    * @param input What the script reads. It must read all of it.
-   * @throws EtcdscopeError `connection.tunnelDown` or `connection.tunnelRefused`, after which it is unknown what the script has done; `cancelled`.
+   * @throws EtcdscopeError `connection.tunnelDown` or `connection.tunnelRefused`, after which it is unknown what the
+   * script has done; `cancelled`.
    */
   run(script: string, input?: Uint8Array): Promise<ScriptResult>;
   close(): Promise<void>;

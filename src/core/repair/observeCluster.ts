@@ -194,7 +194,9 @@ function findRenewal({ node, member, profile, adminExpiry }: Machine, now: numbe
   return areExpired || foreign.length > 0 ? { areExpired, foreign: foreign.flatMap(findRoles) } : undefined;
 }
 
-/** Milliseconds. With a clock that is further off, a valid certificate looks expired, and a new one is not valid yet. */
+/**
+ * Milliseconds. With a clock that is further off, a valid certificate looks expired, and a new one is not valid yet.
+ */
 const maxClockError = 10 * 60 * 1000;
 
 function findCertificateProblem(machines: readonly Machine[], now: number): RepairRefusal | undefined {

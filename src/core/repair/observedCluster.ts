@@ -1,4 +1,7 @@
-/** A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be predicted. */
+/**
+ * A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be
+ * predicted.
+ */
 
 import type { HashFacts } from '../health/healthFacts';
 import type { MemberState } from '../health/members/memberState';
@@ -19,7 +22,9 @@ export interface ObservedCluster {
   readonly databaseBytes: number;
   /** The highest one that a member has reported. */
   readonly revision: number;
-  /** The machines whose API servers use this cluster. With `usesSeveral`, it has more than the member of its own node. */
+  /**
+   * The machines whose API servers use this cluster. With `usesSeveral`, it has more than the member of its own node.
+   */
   readonly apiServers: readonly { readonly node: NodeSetup; readonly usesSeveral: boolean }[];
   /** The machines on which kubectl must work in the end. */
   readonly kubectlNodes: readonly NodeSetup[];
@@ -83,7 +88,10 @@ export function listHosts(members: readonly ObservedMember[]): readonly string[]
   return listSetups(members).map(({ host }) => host);
 }
 
-/** Returns true if two members have a peer URL in common. An ID changes with a replacement, and a name is missing before the first start. */
+/**
+ * Returns true if two members have a peer URL in common. An ID changes with a replacement, and a name is missing before
+ * the first start.
+ */
 export function isSamePeer(a: Peer, b: Peer): boolean {
   const urls = a.peerUrl.split(',').filter(Boolean);
   return urls.length > 0 ? b.peerUrl.split(',').some(url => urls.includes(url)) : a.name === b.name;
@@ -107,7 +115,10 @@ export function isPlainValue(text: string): boolean {
   return /^[\w/][\w.:/,[\]-]*$/.test(text);
 }
 
-/** Returns the members that some words of the user name. The name of a member comes first, because it can be the host of a different one. */
+/**
+ * Returns the members that some words of the user name. The name of a member comes first, because it can be the host of
+ * a different one.
+ */
 export function findNamed({ members }: ObservedCluster, words: readonly string[]): readonly ObservedMember[] {
   const find = (word: string) => {
     const exact = members.filter(({ id, name }) => word === id || word === name);

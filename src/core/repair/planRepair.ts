@@ -182,8 +182,8 @@ function planReplacement(plan: RepairPlan, cluster: ObservedCluster, { targets }
 }
 
 /**
- * Returns an action with the members that only its data or the settings name, which nobody could report; a refusal if the person has not
- * accounted for one of them.
+ * Returns an action with the members that only its data or the settings name, which nobody could report; a refusal if
+ * the person has not accounted for one of them.
  */
 export function addUnseenMembers(
   cluster: ObservedCluster,

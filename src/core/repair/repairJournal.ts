@@ -1,6 +1,6 @@
 /**
- * The journal of a repair, on each of its nodes: a line with the host under which the plan knows this node, a line with the plan, and a
- * line for each mark.
+ * The journal of a repair, on each of its nodes: a line with the host under which the plan knows this node, a line with
+ * the plan, and a line for each mark.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -13,7 +13,10 @@ import { listNodes, planParts, type RepairPlan, repairKinds } from './repairPlan
 
 export const journalFile = `${nodeFolder}/journal`;
 
-/** The name of a part is written before that part begins. A number counts the steps that are done: alone, the final ones. */
+/**
+ * The name of a part is written before that part begins. A number counts the steps that are done: alone, the final
+ * ones.
+ */
 export type JournalMark = 'reversible' | `reversible-${number}` | 'final' | `${number}` | 'undo' | 'ended';
 
 export interface RepairJournal {
@@ -71,7 +74,10 @@ export interface EarlierRepair {
   readonly state: 'reversible' | 'final' | 'verification' | 'undo' | 'finished' | 'undone';
   readonly reversibleStepsDone: number;
   readonly finalStepsDone: number;
-  /** For each host in the plan, the host under which it is reached now. A node runs only the steps that its own journal has. */
+  /**
+   * For each host in the plan, the host under which it is reached now. A node runs only the steps that its own journal
+   * has.
+   */
   readonly hosts: ReadonlyMap<string, string>;
   /** The hosts in the plan that are not among the given ones, or do not have the same journal. */
   readonly missing: readonly string[];

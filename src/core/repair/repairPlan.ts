@@ -1,4 +1,7 @@
-/** The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo it. */
+/**
+ * The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo
+ * it.
+ */
 
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { NodeStep } from '../nodes/nodeStep';

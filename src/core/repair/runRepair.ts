@@ -22,7 +22,9 @@ export interface RepairRun {
   readonly steps: readonly PlannedStep[];
   /** False if the nodes have the plan in their journals. */
   readonly isNew: boolean;
-  /** For each host in the plan, the host under which it is reached now, and what its journal was when it was observed. */
+  /**
+   * For each host in the plan, the host under which it is reached now, and what its journal was when it was observed.
+   */
   readonly nodes: ReadonlyMap<string, { readonly host: string; readonly journal: string }>;
 }
 
@@ -169,9 +171,11 @@ class LockedRun {
       await this.mark(part);
     }
     // A journal must not choose a file of the user's machine.
-    await (step.kind === 'upload' && isNew
-      ? upload(step, plan.run, shell)
-      : expectSuccess(runNodeStep(step, plan.run, shell)));
+    if (step.kind === 'upload' && isNew) {
+      await upload(step, plan.run, shell);
+    } else {
+      await expectSuccess(runNodeStep(step, plan.run, shell));
+    }
     if (part === 'reversible') {
       await this.mark(`reversible-${plan.reversible.indexOf(step) + 1}`);
     }
@@ -180,7 +184,9 @@ class LockedRun {
     }
   }
 
-  /** Writes a mark on all nodes, after the journal itself. A finished repair keeps its journal under a numbered name. */
+  /**
+   * Writes a mark on all nodes, after the journal itself. A finished repair keeps its journal under a numbered name.
+   */
   private async mark(mark: JournalMark): Promise<void> {
     if (!this.hasJournal) {
       await this.onAll((shell, host) => {
@@ -199,7 +205,10 @@ class LockedRun {
     }
   }
 
-  /** Closes the journal, or frees the space of a restore that has not begun. If that fails, the next run repeats the verification. */
+  /**
+   * Closes the journal, or frees the space of a restore that has not begun. If that fails, the next run repeats the
+   * verification.
+   */
   private async end(isComplete: boolean): Promise<void> {
     const { plan } = this.run;
     const discard = (shell: NodeShell, host: string) =>
