@@ -36,7 +36,8 @@ export async function fileWrites(
   const { revision, compactRevision } = index.data;
   const since = asked.since !== undefined && asked.since > compactRevision ? asked.since : compactRevision;
   const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
-  const [from, to] = [index.rowsUpTo(since), index.rowsUpTo(until)];
+  const from = index.rowsUpTo(since);
+  const to = index.rowsUpTo(until);
   const { places, earlier } = linkRows(index);
   const isNeeded = within && markPlaces(index, within);
   const rows = { ...source, valueOf: keepLastValue(source.valueOf) };
@@ -51,7 +52,8 @@ export async function fileWrites(
     if (isNeeded?.[place] === 0) {
       continue;
     }
-    // The position is hashed, because positions are often multiples of the same number of rows, and their lower bits would collide.
+    // The position is hashed, because positions are often multiples of the same number of rows, and their lower bits
+    // would collide.
     const slot = Math.imul(place, 0x9e3779b1) >>> 16;
     let named = kept[slot];
     if (named?.place !== place) {
@@ -76,7 +78,10 @@ function markPlaces(index: KeyIndex, spans: readonly Span[]): Uint8Array {
   return marks;
 }
 
-/** Several rules ask for the value of the same write. A write does not keep it, because callers keep thousands of writes. */
+/**
+ * Several rules ask for the value of the same write. A write does not keep it, because callers keep thousands of
+ * writes.
+ */
 function keepLastValue(read: RowSource['valueOf']): RowSource['valueOf'] {
   let last: { readonly row: number; readonly value: Uint8Array | undefined } | undefined;
   return row => {
@@ -89,7 +94,8 @@ function keepLastValue(read: RowSource['valueOf']): RowSource['valueOf'] {
 
 /** Returns, for each row, the position of its key, and the previous row of that key or -1. */
 function linkRows({ keys }: KeyIndex): { readonly places: Uint32Array; readonly earlier: Int32Array } {
-  const [places, earlier] = [new Uint32Array(keys.count), new Int32Array(keys.count)];
+  const places = new Uint32Array(keys.count);
+  const earlier = new Int32Array(keys.count);
   for (let first = 0; first < keys.count; ) {
     const end = keys.endOfKey(first);
     for (let place = first, before = -1; place < end; place++) {

@@ -1,6 +1,6 @@
 /**
- * Reads snapshot files, and the databases and logs of data directories, without a server. Loaded on first use. Also runs as a
- * worker thread.
+ * Reads snapshot files, and the databases and logs of data directories, without a server. Loaded on first use. Also
+ * runs as a worker thread.
  */
 
 export type { KeyRevision } from '../keyspace/history/liveHistory';

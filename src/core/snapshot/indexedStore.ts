@@ -37,7 +37,8 @@ export interface EventOptions extends CallOptions {
 const maxAnswerBytes = 256 * 1024 * 1024;
 
 /** The number of records that are held together, and of those after which the event loop can run. */
-const [recordsABatch, recordsATurn] = [64, 16];
+const recordsABatch = 64;
+const recordsATurn = 16;
 
 /** Reads the records of a {@link KeyIndex}. */
 export interface RowReader {

@@ -16,17 +16,20 @@ const maxAttempts = 3;
 
 export interface SnapshotOptions extends JobOptions {
   readonly kine?: KineOrigin | undefined;
-  /** Returns true if `checkDigest` will be called for a file of this size in bytes. That then begins before the keys are read. */
+  /**
+   * Returns true if `checkDigest` will be called for a file of this size in bytes. That then begins before the keys are
+   * read.
+   */
   readonly startsDigest?: ((fileSize: number) => boolean) | undefined;
 }
 
 /**
- * Opens a snapshot file, or the `db` file of a data directory, and indexes its keys. The intact parts of a corrupted file
- * are readable; the store's `damage` describes what is missing.
+ * Opens a snapshot file, or the `db` file of a data directory, and indexes its keys. The intact parts of a corrupted
+ * file are readable; the store's `damage` describes what is missing.
  *
- * @throws EtcdscopeError with fact `path`: `snapshot.unreadable`; `snapshot.notDatabase` (fact `reason`) for a file that is
- * not a bbolt database; `snapshot.noKeyBucket` for a database that does not belong to etcd, or whose list of buckets is
- * corrupted; `snapshot.changed` if the file shrinks while it is read; `snapshot.tooLarge`; `cancelled`.
+ * @throws EtcdscopeError with fact `path`: `snapshot.unreadable`; `snapshot.notDatabase` (fact `reason`) for a file
+ * that is not a bbolt database; `snapshot.noKeyBucket` for a database that does not belong to etcd, or whose list of
+ * buckets is corrupted; `snapshot.changed` if the file shrinks while it is read; `snapshot.tooLarge`; `cancelled`.
  */
 export async function openSnapshot(
   path: string,
@@ -49,7 +52,10 @@ export async function openSnapshot(
   });
 }
 
-/** Indexes the keys that are reachable from the root. If none are, because the file is corrupted, searches all pages for keys. */
+/**
+ * Indexes the keys that are reachable from the root. If none are, because the file is corrupted, searches all pages for
+ * keys.
+ */
 async function makeIndex(
   { handle, size }: OpenFile,
   options: JobOptions,
@@ -77,8 +83,8 @@ async function makeIndex(
 
 /**
  * Returns the same status as `etcdutl snapshot status` of etcd 3.6.
- * @throws EtcdscopeError `snapshot.damaged` (facts `unreadablePages`, `page`, `reason`) if etcdutl's check would fail, and
- * any error of {@link describeSnapshot}.
+ * @throws EtcdscopeError `snapshot.damaged` (facts `unreadablePages`, `page`, `reason`) if etcdutl's check would fail,
+ * and any error of {@link describeSnapshot}.
  */
 export async function snapshotStatus(path: string, options: JobOptions = {}): Promise<SnapshotStatus> {
   const { status, damage } = await withFile(path, ({ handle, size }) => readStatus(handle.fd, size, options));
@@ -92,7 +98,8 @@ export async function snapshotStatus(path: string, options: JobOptions = {}): Pr
 
 /**
  * Returns the status, the result of the digest check and all other facts in a file, as far as they are readable.
- * @throws EtcdscopeError the same as {@link openSnapshot}, except for `snapshot.noKeyBucket`, and as {@link readBesideEtcd}.
+ * @throws EtcdscopeError the same as {@link openSnapshot}, except for `snapshot.noKeyBucket`, and as
+ * {@link readBesideEtcd}.
  */
 export async function describeSnapshot(path: string, options: JobOptions = {}): Promise<SnapshotDescription> {
   return await withFile(path, ({ handle, size }) => describeFile(handle.fd, size, options));
@@ -114,8 +121,8 @@ async function withFile<T extends { readonly damage: DamageReport }>(
 }
 
 /**
- * Reads files that a running etcd may be writing to. They look corrupted then, so a fault only counts if the database has not changed
- * during the read.
+ * Reads files that a running etcd may be writing to. They look corrupted then, so a fault only counts if the database
+ * has not changed during the read.
  * @throws EtcdscopeError `snapshot.changed` (fact `change` is `duringCheck`) if it has changed during every attempt.
  */
 export async function readBesideEtcd<T>(

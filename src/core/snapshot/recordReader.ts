@@ -6,16 +6,23 @@ import { bigEndian32, isDeletion, isRevision, keyValueFrom, signed64 } from './k
 import { elementCount, elementHeaderRange, elementRange, pageKind } from './pages/boltPage';
 import { readInto } from './pages/fileReads';
 
-/** The size of the memory that shared records are read into, in bytes. Allocating it for each of them takes longer than the read. */
+/**
+ * The size of the memory that shared records are read into, in bytes. Allocating it for each of them takes longer than
+ * the read.
+ */
 const blockBytes = 256 * 1024;
-/** The bytes of the records of a scan that are read together, and of the part of the file in which they must be for a single read. */
-const [batchBytes, windowBytes] = [128 * 1024, 512 * 1024];
+/**
+ * The bytes of the records of a scan that are read together, and of the part of the file in which they must be for a
+ * single read.
+ */
+const batchBytes = 128 * 1024;
+const windowBytes = 512 * 1024;
 /** About how many bytes a record takes in addition to its key and value. */
 const recordOverhead = 64;
 
 /**
- * Reads single records from the positions in the index. Each read blocks the thread, because handing it to Node's thread pool takes ten
- * times as long as the read itself. Callers let the event loop run between records.
+ * Reads single records from the positions in the index. Each read blocks the thread, because handing it to Node's
+ * thread pool takes ten times as long as the read itself. Callers let the event loop run between records.
  */
 export class RecordReader {
   /** The page of the last record, without its overflow. */
@@ -40,7 +47,8 @@ export class RecordReader {
   /**
    * Returns the record of a row. The record of a deletion contains only the key.
    * @param sharesMemory True if the caller does not keep the value.
-   * @throws EtcdscopeError `snapshot.changed` if the record is no longer at this position in the file, `snapshot.unreadable`.
+   * @throws EtcdscopeError `snapshot.changed` if the record is no longer at this position in the file,
+   * `snapshot.unreadable`.
    */
   record(row: number, sharesMemory = false): KeyValue {
     const { inlinePage } = this;
@@ -67,8 +75,8 @@ export class RecordReader {
   }
 
   /**
-   * Returns the records of at least one of the first rows, with one read if they are neighbors in the file. Their values are valid until the
-   * next call. Throws as {@link record} does.
+   * Returns the records of at least one of the first rows, with one read if they are neighbors in the file. Their
+   * values are valid until the next call. Throws as {@link record} does.
    */
   firstRecords(rows: Uint32Array): readonly KeyValue[] {
     let count = 0;

@@ -10,7 +10,10 @@ interface ProtobufField {
   readonly bytes?: Uint8Array;
 }
 
-/** The maximum number of fields in one message. etcd's own messages have fewer than ten, but a user has one field per role. */
+/**
+ * The maximum number of fields in one message. etcd's own messages have fewer than ten, but a user has one field per
+ * role.
+ */
 const maxFields = 10_000;
 
 /** Returns the fields in order, as views into `message`; undefined if it is malformed. */
@@ -36,7 +39,10 @@ export function protobufFields(message: Uint8Array): readonly ProtobufField[] | 
   return isWhole ? fields : undefined;
 }
 
-/** The fields of a message by their numbers. An absent field has its default, and so has each field of a malformed message. */
+/**
+ * The fields of a message by their numbers. An absent field has its default, and so has each field of a malformed
+ * message.
+ */
 export class SmallMessage {
   private readonly fields: readonly ProtobufField[];
 

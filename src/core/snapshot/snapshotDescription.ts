@@ -43,7 +43,10 @@ export interface SnapshotDescription extends SnapshotFacts, DigestCheck {
   /** 1 if one of the two meta pages is invalid, for example after a crash. */
   readonly validMetaPages: 1 | 2;
   readonly buckets: readonly SnapshotBucket[];
-  /** The buckets of etcd that are missing, or have a record that etcd does not write. `etcdutl snapshot status` does not notice that. */
+  /**
+   * The buckets of etcd that are missing, or have a record that etcd does not write. `etcdutl snapshot status` does not
+   * notice that.
+   */
   readonly invalidBuckets: readonly string[];
   readonly damage: DamageReport;
 }
@@ -54,7 +57,10 @@ export interface FileStatus {
   readonly damage: DamageReport;
 }
 
-/** Reads a whole open file to determine its status. Uses two threads unless `isSequential`, because both parts take about the same time. */
+/**
+ * Reads a whole open file to determine its status. Uses two threads unless `isSequential`, because both parts take
+ * about the same time.
+ */
 export async function readStatus(file: number, fileSize: number, options: JobOptions): Promise<FileStatus> {
   const countsKeys = options.isSequential === true;
   const surveying = runJob('survey', { file, fileSize, countsKeys }, options);

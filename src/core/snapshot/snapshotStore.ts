@@ -36,11 +36,14 @@ export class SnapshotStore extends IndexedStore {
     private readonly layout: DatabaseLayout,
     index: KeyIndex,
     /**
-     * The number of leaves that were found by searching all pages, because no intact reference leads to the keys; 0 if the
-     * references are intact.
+     * The number of leaves that were found by searching all pages, because no intact reference leads to the keys; 0 if
+     * the references are intact.
      */
     readonly recoveredLeaves = 0,
-    /** Present if the file was made from the SQLite database of kine. It has the keys and their history, and nothing else of the original. */
+    /**
+     * Present if the file was made from the SQLite database of kine. It has the keys and their history, and nothing
+     * else of the original.
+     */
     readonly kine?: KineOrigin,
     private readonly startedDigest?: StartedDigest,
   ) {
@@ -74,7 +77,10 @@ export class SnapshotStore extends IndexedStore {
     return { file: this.file.fd, fileSize: this.fileSize };
   }
 
-  /** Yields all current keys with their values, in the order in which the file has them. @throws {EtcdscopeError} as {@link range} does. */
+  /**
+   * Yields all current keys with their values, in the order in which the file has them.
+   * @throws {EtcdscopeError} as {@link range} does.
+   */
   async *scan({ signal }: CallOptions = {}): AsyncGenerator<ScannedPage, void, undefined> {
     this.check(signal);
     const rows = this.index.viewAt(0n).rowsInOrder();
@@ -88,7 +94,10 @@ export class SnapshotStore extends IndexedStore {
     }
   }
 
-  /** Yields what each key takes, in key order, from the index. @throws {EtcdscopeError} `cancelled`, `snapshot.closed`. */
+  /**
+   * Yields what each key takes, in key order, from the index.
+   * @throws {EtcdscopeError} `cancelled`, `snapshot.closed`.
+   */
   async *sizes({ signal }: CallOptions = {}): AsyncGenerator<readonly KeySize[], void, undefined> {
     this.check(signal);
     const { keys, rows } = this.index;

@@ -1,4 +1,7 @@
-/** Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many ways. */
+/**
+ * Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many
+ * ways.
+ */
 
 import { joinBytes } from '../../base/bytes';
 import { findUtf16 } from '../../base/textFile';
@@ -41,7 +44,8 @@ const signatures: readonly Signature[] = [
   ['gzip', 0, '\x1f\x8b'],
   ['zip', 0, 'PK\x03\x04'],
   ['tar', 257, 'ustar'],
-  // The first record of a log is a checksum (type 4). Before it are its length, whose upper bytes are 0, and its padding.
+  // The first record of a log is a checksum (type 4). Before it are its length, whose upper bytes are 0, and its
+  // padding.
   ['log', 8, '\x08\x04\x10'],
   ['sqlite', 0, 'SQLite format 3\0'],
   ['zstd', 0, '\x28\xb5\x2f\xfd'],

@@ -12,8 +12,8 @@ const maxNames = 200;
 const usualPlaces = ['member/snap/db', 'snap/db', 'db'];
 
 /**
- * Finds the database in a folder without a write-ahead log: a data directory, a folder that contains one, or a folder with a single backup.
- * Returns undefined if there is none.
+ * Finds the database in a folder without a write-ahead log: a data directory, a folder that contains one, or a folder
+ * with a single backup. Returns undefined if there is none.
  * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `severalSnapshots`.
  */
 export async function findDatabase(folder: string): Promise<string | undefined> {
@@ -47,8 +47,8 @@ async function only(
 }
 
 /**
- * Returns the log and the database of a member, as far as a folder has them. Unlike {@link findDatabase}, it takes a `db` whatever its
- * first pages look like.
+ * Returns the log and the database of a member, as far as a folder has them. Unlike {@link findDatabase}, it takes a
+ * `db` whatever its first pages look like.
  * @throws EtcdscopeError `file.unreadable`, also with the reason `severalLogs`; the errors of {@link findDatabase}.
  */
 export async function findMemberFiles(

@@ -1,4 +1,7 @@
-/** LZW as Go's compress/lzw writes it for Gardener's backups: literals of 8 bits, the lowest bit first, as in GIF. It has no header. */
+/**
+ * LZW as Go's compress/lzw writes it for Gardener's backups: literals of 8 bits, the lowest bit first, as in GIF. It
+ * has no header.
+ */
 
 import { yieldIfDue } from '../../base/yieldIfDue';
 import { notUnpacked } from './notUnpacked';
@@ -88,7 +91,10 @@ class LzwDecoder {
   }
 }
 
-/** Returns what the first bytes of a file unpack to; undefined if they do not begin with the code for an empty table, or are no LZW. */
+/**
+ * Returns what the first bytes of a file unpack to; undefined if they do not begin with the code for an empty table, or
+ * are no LZW.
+ */
 export function peekLzw(start: Uint8Array): Uint8Array | undefined {
   return start[0] === 0 && ((start[1] ?? 0) & 1) === 1 ? new LzwDecoder().push(start) : undefined;
 }

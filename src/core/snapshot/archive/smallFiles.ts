@@ -6,11 +6,13 @@ import { tarEntries } from './tarEntries';
 import { decompress, limited } from './unpacking';
 
 /** Bytes. Keys and configurations have a few thousand, and archives of them a few million. */
-const [maxFileBytes, maxArchiveBytes] = [1024 ** 2, 256 * 1024 ** 2];
+const maxFileBytes = 1024 ** 2;
+const maxArchiveBytes = 256 * 1024 ** 2;
 const maxFiles = 100;
 
 /**
- * Returns some files of a tar archive, which can be compressed, by their paths. Nothing is written to the disk, because they can be keys.
+ * Returns some files of a tar archive, which can be compressed, by their paths. Nothing is written to the disk, because
+ * they can be keys.
  * @throws what `unpackError` translates.
  */
 export function readSmallFiles(archive: Uint8Array, wanted: RegExp): Promise<ReadonlyMap<string, Buffer>> {

@@ -1,11 +1,12 @@
 /**
- * Reads tar archives (POSIX.1-2017, pax, "pax Interchange Format"; GNU tar manual, "Basic Tar Format"). Limits the work for
- * everything that is not the content of a file: a small compressed archive can contain millions of headers, and headers of any
- * length.
+ * Reads tar archives (POSIX.1-2017, pax, "pax Interchange Format"; GNU tar manual, "Basic Tar Format"). Limits the work
+ * for everything that is not the content of a file: a small compressed archive can contain millions of headers, and
+ * headers of any length.
  *
- * The package tar-stream (3.3) cannot replace this. SECURITY.md promises that corrupted content is refused or marked, but the package
- * reports no error for a corrupted pax header, whose file then has a different name, or for an archive that is truncated between two files.
- * A write-ahead log would silently lack a segment. test/unit/sources/unpackLog.test.ts shows both, and fails when the package changes.
+ * The package tar-stream (3.3) cannot replace this. SECURITY.md promises that corrupted content is refused or marked,
+ * but the package reports no error for a corrupted pax header, whose file then has a different name, or for an archive
+ * that is truncated between two files. A write-ahead log would silently lack a segment.
+ * test/unit/sources/unpackLog.test.ts shows both, and fails when the package changes.
  */
 
 import { drain } from '../../base/collections';
@@ -26,8 +27,8 @@ const block = 512;
 const withoutContent = /[1-6]/;
 
 /**
- * Headers that describe the next entry or, if `g`, all entries: records of pax (`x`), or a name (`L`) or the target of a link (`K`)
- * that is too long for its own header.
+ * Headers that describe the next entry or, if `g`, all entries: records of pax (`x`), or a name (`L`) or the target of
+ * a link (`K`) that is too long for its own header.
  */
 const extendedHeader = /[xgLK]/;
 
@@ -98,7 +99,10 @@ function dateAt(header: Buffer, at: number): Date {
   return date.getTime() > 0 ? date : new Date(0);
 }
 
-/** Reads octal digits or, for sizes from 8 GiB and dates before 1970, GNU's binary number, which begins with 0x80 or 0xff. */
+/**
+ * Reads octal digits or, for sizes from 8 GiB and dates before 1970, GNU's binary number, which begins with 0x80 or
+ * 0xff.
+ */
 function numberAt(header: Buffer, at: number, length: number): number {
   if (header[at] === 0x80) {
     return header.readUIntBE(at + length - 6, 6);
@@ -135,7 +139,8 @@ function extensionFrom(type: string, bytes: Buffer): Extension {
     return {};
   }
   const records = paxRecords(bytes);
-  const [path, size] = [records.get('path'), records.get('size')];
+  const path = records.get('path');
+  const size = records.get('size');
   return {
     ...(path !== undefined && { path }),
     ...(size !== undefined && { size: /^\d+$/.test(size) ? Number(size) : Number.NaN }),

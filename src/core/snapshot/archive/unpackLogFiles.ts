@@ -27,8 +27,8 @@ export interface LogArchive {
 }
 
 /**
- * Unpacks the log of a member, and snapshots whatever their names are. All other files in the archive are ignored, and so are the folders in
- * which it wants them to be. Yields the progress from 0 to 1.
+ * Unpacks the log of a member, and snapshots whatever their names are. All other files in the archive are ignored, and
+ * so are the folders in which it wants them to be. Yields the progress from 0 to 1.
  * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked`.
  */
 export async function* unpackLogFiles({ path, folder }: LogArchive): AsyncGenerator<number, undefined> {
@@ -63,7 +63,11 @@ export async function* archiveEntries(
   }
   const { handle } = await openRegularFile(path);
   try {
-    yield* format === 'zip' ? zipEntries(handle.fd, progress) : packedTar(handle, format, progress);
+    if (format === 'zip') {
+      yield* zipEntries(handle.fd, progress);
+    } else {
+      yield* packedTar(handle, format, progress);
+    }
   } finally {
     await handle.close();
   }
@@ -85,7 +89,10 @@ async function* packedTar(
   }
 }
 
-/** Returns under which name to write a file, if it is needed, and its content. Of a file without a known name, reads the beginning. */
+/**
+ * Returns under which name to write a file, if it is needed, and its content. Of a file without a known name, reads the
+ * beginning.
+ */
 async function chosenFrom(
   entry: ArchiveEntry,
   names: ArchiveNames,
@@ -121,8 +128,8 @@ class ArchiveNames {
 
   /**
    * Returns a path in the folder of the unpacked files, or undefined if the file is not needed.
-   * @throws EtcdscopeError `snapshot.notUnpacked` for a file without its empty parts (`tar --sparse`), whose content would be wrong, for the
-   * logs of several members, and for a file that is larger than any of a log.
+   * @throws EtcdscopeError `snapshot.notUnpacked` for a file without its empty parts (`tar --sparse`), whose content
+   * would be wrong, for the logs of several members, and for a file that is larger than any of a log.
    */
   targetOf({ name, isFile, isSparse, size }: ArchiveEntry): string | undefined {
     if (isSparse) {
@@ -166,11 +173,11 @@ class ArchiveNames {
 const maxZipEntries = 20_000;
 
 /**
- * Yields the entries of a zip file, which k3s and RKE2 write with `--etcd-snapshot-compress`. Reading a file whose content is longer or
- * shorter than declared ends with an error. Only what is read is unpacked.
+ * Yields the entries of a zip file, which k3s and RKE2 write with `--etcd-snapshot-compress`. Reading a file whose
+ * content is longer or shorter than declared ends with an error. Only what is read is unpacked.
  * @param file Remains open.
- * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `encrypted`, `unknownMethod`, `tooManyFiles` or `tooLarge`; the errors of
- * yauzl.
+ * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `encrypted`, `unknownMethod`, `tooManyFiles` or
+ * `tooLarge`; the errors of yauzl.
  */
 async function* zipEntries(file: number, progress: ArchiveProgress): AsyncGenerator<ArchiveEntry, void> {
   // Without decoding, yauzl accepts any name. No file is written to the path that the archive wants.

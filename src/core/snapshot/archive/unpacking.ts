@@ -25,7 +25,10 @@ export interface PackedFormat {
   readonly content?: FileFormat;
 }
 
-/** Returns the formats of a file; nothing if they are unknown, or if it cannot be read: opening it afterwards reports the reason. */
+/**
+ * Returns the formats of a file; nothing if they are unknown, or if it cannot be read: opening it afterwards reports
+ * the reason.
+ */
 export async function readFormat(path: string): Promise<PackedFormat> {
   const file = await openRegularFile(path).catch(() => undefined);
   if (!file) {
@@ -51,7 +54,8 @@ export function isCompressed(format: FileFormat | undefined): boolean {
 }
 
 /**
- * Returns the content of a stream, unpacked if its format is compressed. The errors of both are thrown in the loop over it.
+ * Returns the content of a stream, unpacked if its format is compressed. The errors of both are thrown in the loop over
+ * it.
  * @param chunkSize Bytes that zlib unpacks at once.
  */
 export function decompress(

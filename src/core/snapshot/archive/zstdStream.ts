@@ -17,12 +17,16 @@ const skippableMagic = 0x184d2a5;
 const checksumBytes = 4;
 /** Bytes. `zstd -d` has the same limit by default. */
 const maxWindow = 128 * 1024 ** 2;
-/** The package copies its whole window for each block, so the number of blocks must be in proportion to their content. */
-const [spareBlocks, minAverageBlock] = [200, 4096];
+/**
+ * The package copies its whole window for each block, so the number of blocks must be in proportion to their content.
+ */
+const spareBlocks = 200;
+const minAverageBlock = 4096;
 
 /**
  * Yields the content, one block of up to 128 KiB at a time. Like `zstd -d`, it refuses a frame with a wrong checksum.
- * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `damaged`; `snapshot.notDatabase` if it would take too much memory or time.
+ * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `damaged`; `snapshot.notDatabase` if it would take too
+ * much memory or time.
  */
 export async function* unpackZstd(packed: Readable): AsyncGenerator<Uint8Array, void> {
   try {
@@ -34,7 +38,8 @@ export async function* unpackZstd(packed: Readable): AsyncGenerator<Uint8Array, 
 
 async function* unpackFrames(stream: ByteStream): AsyncGenerator<Uint8Array, void> {
   const { create64 } = await xxhash();
-  let [blocks, unpackedBytes] = [0, 0];
+  let blocks = 0;
+  let unpackedBytes = 0;
   while (await stream.hasMore()) {
     const parts: Uint8Array[] = [];
     const frame = new Decompress(part => parts.push(part.slice()));

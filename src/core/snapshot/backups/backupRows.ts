@@ -37,7 +37,9 @@ export interface BackupRow extends Pick<StoredFile, 'location' | 'name' | 'bytes
   /** When it was saved, in milliseconds since 1970. */
   readonly time: number | undefined;
   readonly state: FileState;
-  /** Whether it is meant to be a backup. A log beside the backups is not, and only the content of an archive shows it. */
+  /**
+   * Whether it is meant to be a backup. A log beside the backups is not, and only the content of an archive shows it.
+   */
   readonly isBackup: boolean | 'perhaps';
   /** The number of incremental backups that belong to it. `location` is then that of the last one. */
   readonly increments?: number;
@@ -96,7 +98,8 @@ function addIncrements(rows: readonly BackupRow[], files: readonly StoredFile[])
 
 /** A pipe has no time, and comes first. */
 export function newestFirst(a: BackupRow, b: BackupRow): number {
-  const [one, other] = [a.time ?? Number.MAX_VALUE, b.time ?? Number.MAX_VALUE];
+  const one = a.time ?? Number.MAX_VALUE;
+  const other = b.time ?? Number.MAX_VALUE;
   return other - one || b.name.localeCompare(a.name, 'en', { numeric: true });
 }
 
@@ -160,7 +163,8 @@ function judgeFile({ name, bytes, head, isNamed }: StoredFile): FileState {
 }
 
 /** Positions in the first page (etcd-io/bbolt, internal/common/meta.go). */
-const [pageSizeAt, pageCountAt] = [24, 56];
+const pageSizeAt = 24;
+const pageCountAt = 56;
 
 function readDatabaseSize(head: Uint8Array): number {
   const page = Buffer.from(head);
@@ -171,7 +175,8 @@ function readDatabaseSize(head: Uint8Array): number {
 
 const hour = 3_600_000;
 /** A time without a zone can be half a day behind UTC, and a date alone a day more. */
-const [zoneTolerance, dayTolerance] = [13 * hour, 37 * hour];
+const zoneTolerance = 13 * hour;
+const dayTolerance = 37 * hour;
 
 /** A copy has the date of the copying, so a time in the name counts if it is earlier. */
 function findTime({ name, modifiedAt }: StoredFile): number | undefined {

@@ -1,11 +1,17 @@
-/** A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which belong together. */
+/**
+ * A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which
+ * belong together.
+ */
 
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { fullPath } from '../../base/regularFile';
 import { readFormat } from '../archive/unpacking';
 
-/** Kind, first and last revision, and the time in seconds (pkg/types/snapstore.go, `GenerateSnapshotName`). The ending names the compression. */
+/**
+ * Kind, first and last revision, and the time in seconds (pkg/types/snapstore.go, `GenerateSnapshotName`). The ending
+ * names the compression.
+ */
 const partName = /^(Full|Incr)-(\d{8,18})-(\d{8,18})-(\d{1,12})(?:\.\w+)*$/;
 
 /** A file of a store, by its name. */
@@ -58,7 +64,10 @@ export function parsePart(path: string): BackupPart | undefined {
   return { path, isFull: kind === 'Full', first: BigInt(first), last: BigInt(last), savedAt: Number(seconds) * 1000 };
 }
 
-/** Returns the parts among some paths in their order. A full one comes after the incremental one that ends with the same revision. */
+/**
+ * Returns the parts among some paths in their order. A full one comes after the incremental one that ends with the same
+ * revision.
+ */
 export function listParts(paths: readonly string[]): readonly BackupPart[] {
   return paths
     .flatMap(path => parsePart(path) ?? [])
@@ -66,8 +75,8 @@ export function listParts(paths: readonly string[]): readonly BackupPart[] {
 }
 
 /**
- * Returns the store in a folder, or that of an incremental backup; undefined for anything else, also for a full backup, which stands alone.
- * It throws no file errors: opening the path reports them.
+ * Returns the store in a folder, or that of an incremental backup; undefined for anything else, also for a full backup,
+ * which stands alone. It throws no file errors: opening the path reports them.
  */
 export async function findStore(path: string): Promise<BackupStore | undefined> {
   const inFolder = await readParts(path);
@@ -94,8 +103,8 @@ async function readParts(folder: string): Promise<readonly BackupPart[] | undefi
 }
 
 /**
- * Returns the parts of the backup in order: the last full one, and all incremental ones from there to the end, also if one is missing
- * between them. Without a full one, it returns those that lead to the end without a gap.
+ * Returns the parts of the backup in order: the last full one, and all incremental ones from there to the end, also if
+ * one is missing between them. Without a full one, it returns those that lead to the end without a gap.
  */
 export function chooseParts({ parts, end }: BackupStore): readonly BackupPart[] {
   const earlier = parts.slice(0, parts.indexOf(end) + 1);

@@ -28,8 +28,8 @@ const maxFileBytes = 512 * 1024 * 1024;
 const digestBytes = 32;
 
 /**
- * Returns the events of an incremental backup of gardener/etcd-backup-restore: a JSON list, followed by its SHA-256 digest
- * (pkg/snapshot/snapshotter/snapshotter.go). Their revisions ascend without a gap.
+ * Returns the events of an incremental backup of gardener/etcd-backup-restore: a JSON list, followed by its SHA-256
+ * digest (pkg/snapshot/snapshotter/snapshotter.go). Their revisions ascend without a gap.
  * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked`.
  */
 export async function readIncrement(path: string): Promise<readonly IncrementEvent[]> {
@@ -110,9 +110,13 @@ async function unpackIncrement(path: string): Promise<Buffer> {
 
 const [quote, backslash, opening, closing] = [...'"\\{}'].map(character => character.charCodeAt(0));
 
-/** Yields the objects in a JSON list, one at a time: all of them together would need many times the memory of the file. */
+/**
+ * Yields the objects in a JSON list, one at a time: all of them together would need many times the memory of the file.
+ */
 function* elementsOf(list: Buffer): Generator<string, void> {
-  let [depth, start, isText] = [0, 0, false];
+  let depth = 0;
+  let start = 0;
+  let isText = false;
   for (let at = 0; at < list.length; at++) {
     const byte = list[at];
     if (isText) {
@@ -135,7 +139,8 @@ function eventFrom(element: string): IncrementEvent | undefined {
   const { etcdEvent, time } = objectAt(tryParseJson(element));
   const { type = 0, kv } = isRecord(etcdEvent) ? etcdEvent : {};
   const { key, value = '', create_revision: created = 0, mod_revision: modified, version = 0 } = isRecord(kv) ? kv : {};
-  // The number of a lease has 63 bits, more than JavaScript reads from JSON. The texts before it are base64, without a quote.
+  // The number of a lease has 63 bits, more than JavaScript reads from JSON. The texts before it are base64, without a
+  // quote.
   const [, lease = '0'] = /"lease"\s*:\s*(-?\d{1,19})\b/.exec(element) ?? [];
   if (
     typeof key !== 'string' ||

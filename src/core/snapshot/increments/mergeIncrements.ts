@@ -78,7 +78,10 @@ function* readSideBuckets(database: LoggedDatabase): Generator<void, Buckets> {
   return buckets;
 }
 
-/** With the index of the full backup, a rebuild would apply the entries of a member's log to keys that already have them. */
+/**
+ * With the index of the full backup, a rebuild would apply the entries of a member's log to keys that already have
+ * them.
+ */
 function forgetRaftIndex(entry: BucketEntry): BucketEntry {
   return textFromBytes(entry.key) === 'consistent_index' ? { ...entry, value: bigEndian(0n) } : entry;
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { presentItems } from '../../base/collections';
 import type { OpenFile } from '../../base/regularFile';
 import { namingPath } from '../indexedStore';
 import { type JobOptions, runInThread } from '../jobs/runJob';
@@ -30,7 +31,8 @@ export interface OpenedParts {
 }
 
 /**
- * Opens incremental backups like a write-ahead log, whose format differs, but which has the same: every change, in order.
+ * Opens incremental backups like a write-ahead log, whose format differs, but which has the same: every change, in
+ * order.
  * @throws EtcdscopeError `snapshot.notUnpacked`, `snapshot.unreadable`, `file.unreadable`, `cancelled`.
  */
 export async function openIncrements(
@@ -46,11 +48,13 @@ export async function openIncrements(
   return await namingPath(path, async () => {
     try {
       const database = full && (await openForReading(full.database));
-      opened.push(...(database ? [database] : []));
+      if (database) {
+        opened.push(database);
+      }
       const file = database && { file: database.handle.fd, fileSize: database.size };
       const input = { increments, database: file, values, folder, snapshot };
       const { log, times, recorded, chain: applied } = await runInThread('increments', input, options);
-      const parts = [...(full ? [{ path: full.path }] : []), ...applied.parts, ...leftOut];
+      const parts = presentItems([full && { path: full.path }, ...applied.parts, ...leftOut]);
       const chain = { ...applied, parts, base: full?.description };
       const written = await openForReading(values);
       opened.push(written);

@@ -50,9 +50,10 @@ const batchBytes = 1024 * 1024;
 const maxTimes = 4000;
 
 /**
- * Applies incremental backups to the full one before them, and indexes every change. Without a full one, keys that did not change are
- * missing. It ends before a backup that is corrupted, or that does not continue the one before it.
- * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked` if there is nothing before such a backup; for the database as `readLoggedDatabase`.
+ * Applies incremental backups to the full one before them, and indexes every change. Without a full one, keys that did
+ * not change are missing. It ends before a backup that is corrupted, or that does not continue the one before it.
+ * @throws EtcdscopeError `file.unreadable`, `snapshot.notUnpacked` if there is nothing before such a backup; for the
+ * database as `readLoggedDatabase`.
  */
 export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<number, ReplayedIncrements> {
   const { increments, database: file, folder, snapshot } = files;
@@ -164,7 +165,9 @@ async function* applyIncrements(
   return endBefore(paths.length);
 }
 
-/** A digest proves only that a file is as it was written. Its name says where it must end, and an overlap must agree. */
+/**
+ * A digest proves only that a file is as it was written. Its name says where it must end, and an overlap must agree.
+ */
 function findFlaw(
   path: string,
   events: readonly IncrementEvent[],

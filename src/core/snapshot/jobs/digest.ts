@@ -18,7 +18,10 @@ export interface DigestCheck {
   readonly extraBytes: number;
 }
 
-/** Databases consist of whole sectors, so a remainder of 32 bytes is a digest (etcd-io/etcd, etcdutl/snapshot, hasChecksum). */
+/**
+ * Databases consist of whole sectors, so a remainder of 32 bytes is a digest (etcd-io/etcd, etcdutl/snapshot,
+ * hasChecksum).
+ */
 const sectorBytes = 512;
 
 /** Bytes. Small enough to stay in a core's cache until it is hashed. */
@@ -34,8 +37,8 @@ export function databaseSize(fileSize: number): number {
 }
 
 /**
- * Compares the digest after a database with the hash of its bytes; yields the progress from 0 to 1. The digest is at the
- * end of the file, or directly after the database if something was appended.
+ * Compares the digest after a database with the hash of its bytes; yields the progress from 0 to 1. The digest is at
+ * the end of the file, or directly after the database if something was appended.
  * @throws EtcdscopeError `snapshot.changed`, `snapshot.unreadable`, and `snapshot.notDatabase` for a file that is not a
  * database.
  */

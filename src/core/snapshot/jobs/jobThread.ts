@@ -1,4 +1,7 @@
-/** A thread that runs jobs sequentially. Its code is a separate file, so that the calling thread does not load the large jobs. */
+/**
+ * A thread that runs jobs sequentially. Its code is a separate file, so that the calling thread does not load the large
+ * jobs.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,15 +21,18 @@ export type JobMessage =
   | { readonly kind: 'failed'; readonly code: ErrorCode; readonly facts: ErrorFacts; readonly cause?: unknown };
 
 /**
- * Limits for the thread's heap. The data that grows with a file is in typed arrays, which are not on the heap. Objects on
- * the heap are short-lived, so a small young generation is sufficient.
+ * Limits for the thread's heap. The data that grows with a file is in typed arrays, which are not on the heap. Objects
+ * on the heap are short-lived, so a small young generation is sufficient.
  */
 const resourceLimits = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 4 };
 
 /** Identifies these threads by their `workerData`. */
 export const threadMark = 'etcdscope.snapshotJobs';
 
-/** Returns the bundle that scripts/build.mjs creates, or the module if the code is not bundled. A lone `core.cjs` runs itself. */
+/**
+ * Returns the bundle that scripts/build.mjs creates, or the module if the code is not bundled. A lone `core.cjs` runs
+ * itself.
+ */
 function workerFile(): string {
   return ['snapshot.js', 'snapshotWorker.js'].map(name => join(__dirname, name)).find(existsSync) ?? __filename;
 }
@@ -65,8 +71,8 @@ export class JobThread {
   }
 
   /**
-   * Runs one job. Start the next one only after the promise has settled. Arrays in the input are transferred, not copied;
-   * those in shared memory also remain available to the caller.
+   * Runs one job. Start the next one only after the promise has settled. Arrays in the input are transferred, not
+   * copied; those in shared memory also remain available to the caller.
    * @throws EtcdscopeError any error of the job; `call.failed` if the thread itself fails or is terminated.
    */
   run<Name extends JobName>(

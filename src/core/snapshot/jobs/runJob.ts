@@ -12,7 +12,10 @@ export interface JobOptions {
   /** Called periodically with the progress from 0 to 1. */
   readonly onProgress?: (share: number) => void;
   readonly signal?: AbortSignal;
-  /** True to determine the status in one pass and one thread instead of two, which takes less memory and processor time, but longer. */
+  /**
+   * True to determine the status in one pass and one thread instead of two, which takes less memory and processor time,
+   * but longer.
+   */
   readonly isSequential?: boolean;
 }
 
@@ -44,8 +47,8 @@ export async function runJob<Name extends FileJobName>(
 }
 
 /**
- * Runs a job in a separate thread. Use this if the work does not depend on the size of the file. Cancelling ends the thread, even
- * within a step.
+ * Runs a job in a separate thread. Use this if the work does not depend on the size of the file. Cancelling ends the
+ * thread, even within a step.
  * @throws EtcdscopeError as {@link runJob}.
  */
 export async function runInThread<Name extends JobName>(
@@ -68,7 +71,8 @@ export async function makeKeyIndex(file: number, fileSize: number, options: JobO
     return await runJob('index', { file, fileSize }, options);
   }
   throwIfAborted(options.signal);
-  const [one, other] = [new JobThread(), new JobThread()];
+  const one = new JobThread();
+  const other = new JobThread();
   return await endingThreads([one, other], options.signal, async () => {
     const parts = await Promise.all([
       one.run('indexPart', { file, fileSize, share: firstHalf }, options.onProgress),
@@ -86,13 +90,18 @@ export async function makeKeyIndex(file: number, fileSize: number, options: JobO
   });
 }
 
-/** V8 optimizes the code of each thread on a further processor. Without one, a second thread saved no time for a file of 600 MiB. */
+/**
+ * V8 optimizes the code of each thread on a further processor. Without one, a second thread saved no time for a file of
+ * 600 MiB.
+ */
 function isWorthTwoThreads(fileSize: number): boolean {
   const processors = usableProcessors();
   return processors === 2 ? fileSize >= 1024 ** 3 : processors > 2 && fileSize >= worthAThread;
 }
 
-/** Terminates the threads when the work is complete, has failed, or is cancelled. After that, no thread reads the file. */
+/**
+ * Terminates the threads when the work is complete, has failed, or is cancelled. After that, no thread reads the file.
+ */
 async function endingThreads<T>(
   threads: readonly JobThread[],
   signal: AbortSignal | undefined,

@@ -26,7 +26,10 @@ const jobs: Jobs<JobName> = {
   kine: convertKine,
 };
 
-/** Runs a job without intermediate steps. Such jobs run only in worker threads, where they do not need to be interrupted. */
+/**
+ * Runs a job without intermediate steps. Such jobs run only in worker threads, where they do not need to be
+ * interrupted.
+ */
 function* atOnce<Result>(job: () => Result): Generator<number, Result> {
   yield 0;
   return job();

@@ -2,7 +2,10 @@ import type { OpenFile } from '../../base/regularFile';
 import type { DigestCheck } from './digest';
 import { runJob } from './runJob';
 
-/** A check of the digest that runs beside other work on the file. Nothing can divide SHA-256, so it is usually the last to end. */
+/**
+ * A check of the digest that runs beside other work on the file. Nothing can divide SHA-256, so it is usually the last
+ * to end.
+ */
 export class StartedDigest {
   private readonly stopping = new AbortController();
   /** Rejects as `runJob` does. */

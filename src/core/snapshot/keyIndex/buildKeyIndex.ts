@@ -21,8 +21,8 @@ import { bigEndian32, isRevision, signed64 } from './storedRecord';
 export const maxMetaEntries = 1000;
 
 /**
- * Builds a part of a file's index in one pass over its share of the `key` bucket. Yields the progress from 0 to 1 every few
- * milliseconds, so that the caller can stop it or do other work.
+ * Builds a part of a file's index in one pass over its share of the `key` bucket. Yields the progress from 0 to 1 every
+ * few milliseconds, so that the caller can stop it or do other work.
  *
  * @param size Bytes of the database in the file, excluding the digest.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.noKeyBucket`, `snapshot.changed`, `snapshot.tooLarge`,
@@ -52,8 +52,9 @@ export function* buildKeyIndex(file: number, size: number): Generator<number, Ke
 }
 
 /**
- * Returns the revision below which a server that starts with this file would reject reads. This includes a compaction that
- * was scheduled but not finished, because the server completes it (etcd-io/etcd, server/storage/mvcc/kvstore.go, restore).
+ * Returns the revision below which a server that starts with this file would reject reads. This includes a compaction
+ * that was scheduled but not finished, because the server completes it (etcd-io/etcd, server/storage/mvcc/kvstore.go,
+ * restore).
  */
 export function compactedRevision(meta: readonly BucketEntry[]): bigint {
   return ['scheduledCompactRev', 'finishedCompactRev']

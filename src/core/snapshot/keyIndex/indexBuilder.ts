@@ -112,7 +112,8 @@ export class IndexBuilder implements LeafVisitor {
 
   /**
    * Removes deletions with a higher revision than the write that follows them. A write contains its revision twice, a
-   * deletion only once, so the deletion is the corrupted one. It must not prevent the following entries from being read.
+   * deletion only once, so the deletion is the corrupted one. It must not prevent the following entries from being
+   * read.
    */
   private dropDeletionsFrom(high: number, low: number): void {
     const { columns } = this;

@@ -13,8 +13,9 @@ import type {
 import { keyOrder } from './keyOrder';
 
 /**
- * Returns true if the second part begins where the first one ends, and no page is in both. Otherwise, only a single reader
- * that starts at the beginning can determine which revision is corrupted, and which reference to a page is the first.
+ * Returns true if the second part begins where the first one ends, and no page is in both. Otherwise, only a single
+ * reader that starts at the beginning can determine which revision is corrupted, and which reference to a page is the
+ * first.
  */
 export function follow(first: ReadPart, second: ReadPart): boolean {
   const newest = first.entries.main.at(-1) ?? 0n;

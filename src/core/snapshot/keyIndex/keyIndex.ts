@@ -7,7 +7,9 @@ import type { IndexPart, KeyIndexData } from './keyIndexData';
 import { Keys } from './keys';
 import { currentRows } from './sortShare';
 
-/** The number of earlier revisions whose state is cached, because a tree at a revision requests the same one repeatedly. */
+/**
+ * The number of earlier revisions whose state is cached, because a tree at a revision requests the same one repeatedly.
+ */
 const maxViews = 3;
 /** A range with at most this many rows gets a view of only these. A view of a million rows takes 4 MB and 7 ms. */
 const maxPartial = 4096;
@@ -77,8 +79,8 @@ export class KeyIndex {
   }
 
   /**
-   * Doubles the step size away from the last result, then bisects. A search close to the previous one takes two or three
-   * comparisons.
+   * Doubles the step size away from the last result, then bisects. A search close to the previous one takes two or
+   * three comparisons.
    */
   private firstNotBelow(key: Uint8Array): number {
     const keyCount = this.keys.count;
@@ -150,7 +152,9 @@ class RevisionView {
     return count;
   }
 
-  /** Returns the rows of all existing keys in ascending order: that of their revisions. Only for a view of all places. */
+  /**
+   * Returns the rows of all existing keys in ascending order: that of their revisions. Only for a view of all places.
+   */
   rowsInOrder(): Uint32Array {
     const isCurrent = new Uint8Array(this.rows.length + 1);
     for (const row of this.rows) {

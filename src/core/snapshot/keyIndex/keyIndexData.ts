@@ -23,7 +23,10 @@ export interface SharedPart {
 export interface SortedShare {
   /** All directories, not only those in the share. */
   readonly directories: JoinedDirectories;
-  /** The rows of the directories in the share. Within each directory, they are sorted by name and flagged like in `sortKeys`. */
+  /**
+   * The rows of the directories in the share. Within each directory, they are sorted by name and flagged like in
+   * `sortKeys`.
+   */
   readonly rows: Uint32Array;
   /** For each place in `rows`, the same as in `KeyIndexData`. */
   readonly current: Uint32Array;
@@ -36,8 +39,8 @@ export interface KeyList {
 }
 
 /**
- * Rows grouped by directory: those of directory `n` are in `rows` from `starts[n]` up to `starts[n + 1]`, in their original
- * order.
+ * Rows grouped by directory: those of directory `n` are in `rows` from `starts[n]` up to `starts[n + 1]`, in their
+ * original order.
  */
 export interface RowGroups {
   readonly rows: Uint32Array;
@@ -47,8 +50,8 @@ export interface RowGroups {
 }
 
 /**
- * The keys of rows, with the names of each directory stored contiguously, so that processing a directory accesses memory
- * sequentially. Shared between threads.
+ * The keys of rows, with the names of each directory stored contiguously, so that processing a directory accesses
+ * memory sequentially. Shared between threads.
  */
 export interface GroupedKeys {
   readonly directories: KeyList;
@@ -98,7 +101,10 @@ export interface KeyIndexData {
   readonly damage: DamageReport;
 }
 
-/** Creates an array that several threads can read. Memory that is never written is not allocated by the operating system. */
+/**
+ * Creates an array that several threads can read. Memory that is never written is not allocated by the operating
+ * system.
+ */
 export function sharedBytes(length: number): Uint8Array {
   return new Uint8Array(new SharedArrayBuffer(length));
 }
@@ -124,8 +130,8 @@ interface Entries {
 }
 
 /**
- * The columns while they are being filled. 64-bit values are stored as halves, low half first, as on every host that runs
- * VS Code.
+ * The columns while they are being filled. 64-bit values are stored as halves, low half first, as on every host that
+ * runs VS Code.
  */
 export class EntryColumns {
   count = 0;
@@ -138,7 +144,9 @@ export class EntryColumns {
   size = new Uint32Array(0);
   isDeletion = sharedBytes(0);
 
-  /** Reserves space for the given number of rows. Memory that is never written is not allocated by the operating system. */
+  /**
+   * Reserves space for the given number of rows. Memory that is never written is not allocated by the operating system.
+   */
   reserve(rows: number): void {
     if (rows <= this.page.length) {
       return;

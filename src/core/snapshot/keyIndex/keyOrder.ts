@@ -38,8 +38,8 @@ class KeyOrder {
   }
 
   /**
-   * Writes a directory with everything inside it, and returns the place of the next directory. The directory's own keys can
-   * be before, between and after its subdirectories. The recursion is at most as deep as a directory has bytes.
+   * Writes a directory with everything inside it, and returns the place of the next directory. The directory's own keys
+   * can be before, between and after its subdirectories. The recursion is at most as deep as a directory has bytes.
    */
   private writeTree(place: number): number {
     const { rows, current } = this.shareOf(place);

@@ -4,8 +4,8 @@ import { EtcdscopeError } from '../../base/errors';
 import type { Page } from '../pages/boltPage';
 
 /**
- * The maximum size of all keys together that can be addressed. A cluster of the largest size that etcd recommends has well
- * under a tenth of that.
+ * The maximum size of all keys together that can be addressed. A cluster of the largest size that etcd recommends has
+ * well under a tenth of that.
  */
 const maxKeyBytes = 2 ** 31;
 
@@ -155,8 +155,8 @@ function slotsFor(keys: number): number {
 }
 
 /**
- * Compares four bytes at a time; the last step can overlap the one before. Begins with the end, because keys of the same
- * length usually differ there.
+ * Compares four bytes at a time; the last step can overlap the one before. Begins with the end, because keys of the
+ * same length usually differ there.
  */
 function isEqual(a: DataView, aStart: number, b: DataView, start: number, end: number): boolean {
   const last = end - start - 4;
@@ -180,8 +180,8 @@ function isEqual(a: DataView, aStart: number, b: DataView, start: number, end: n
 }
 
 /**
- * Computes HalfSipHash-1-3 (Aumasson and Bernstein) with a signed 32-bit result. Random keys prevent a crafted file from
- * putting all its keys into the same slot.
+ * Computes HalfSipHash-1-3 (Aumasson and Bernstein) with a signed 32-bit result. Random keys prevent a crafted file
+ * from putting all its keys into the same slot.
  */
 export function keyHash(bytes: Uint8Array, start: number, end: number, key0: number, key1: number): number {
   let a = key0 | 0;

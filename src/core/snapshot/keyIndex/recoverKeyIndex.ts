@@ -27,9 +27,10 @@ const pagesAStep = 256;
 
 /**
  * Searches every page of a file for leaves of the `key` bucket. Even if the branches above it are lost, a leaf is
- * identifiable by its page number and its entries. Returns the leaves in the order of their first revision. Some are older
- * states of others that have not been overwritten yet. If two leaves overlap, the one that begins earlier contains every
- * entry that the other one has in its range, because entries are only appended, and removed by compactions.
+ * identifiable by its page number and its entries. Returns the leaves in the order of their first revision. Some are
+ * older states of others that have not been overwritten yet. If two leaves overlap, the one that begins earlier
+ * contains every entry that the other one has in its range, because entries are only appended, and removed by
+ * compactions.
  */
 export function* strayLeaves(reader: PageReader): Generator<number, readonly StrayLeaf[]> {
   const { pageCount, pageSize } = reader.layout;
@@ -126,8 +127,8 @@ export interface RecoveredIndex {
 }
 
 /**
- * Builds the index of a file in which the references to the keys are lost, such as a truncated one, from all leaves of the
- * `key` bucket that it still contains. Keys can be missing, have earlier values, or have been deleted long ago.
+ * Builds the index of a file in which the references to the keys are lost, such as a truncated one, from all leaves of
+ * the `key` bucket that it still contains. Keys can be missing, have earlier values, or have been deleted long ago.
  *
  * @param size Bytes of the database in the file, excluding the digest.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.

@@ -5,8 +5,8 @@ import { type KeyList, sharedBytes, sharedWords } from './keyIndexData';
 import { KeyTable } from './keyTable';
 
 /**
- * The keys of rows in two pieces: the directory, up to and including the last delimiter, and the name after it. There are
- * few directories, and they make up most of the keys' bytes, so each directory is stored and sorted only once.
+ * The keys of rows in two pieces: the directory, up to and including the last delimiter, and the name after it. There
+ * are few directories, and they make up most of the keys' bytes, so each directory is stored and sorted only once.
  */
 export interface RowKeys {
   readonly directories: KeyList;
@@ -28,8 +28,8 @@ const firstDirectories = 64;
 const recentDirectories = 4096;
 
 /**
- * The maximum size of all names together that can be addressed. A cluster of the largest size that etcd recommends has well
- * under a tenth of that.
+ * The maximum size of all names together that can be addressed. A cluster of the largest size that etcd recommends has
+ * well under a tenth of that.
  */
 export const maxNameBytes = 2 ** 31;
 
@@ -46,8 +46,8 @@ export class RowKeysBuilder {
   private nameStarts = new Uint32Array(1);
 
   /**
-   * Reserves space for the given number of rows, assuming names of the same average length as before. Memory that is never
-   * written is not allocated by the operating system.
+   * Reserves space for the given number of rows, assuming names of the same average length as before. Memory that is
+   * never written is not allocated by the operating system.
    */
   reserve(rows: number): void {
     if (rows > this.directory.length) {

@@ -1,6 +1,7 @@
 /**
  * Sorts keys four bytes at a time. The bytes after the common prefix of a range become numbers that also contain the
- * position of the key, because the JavaScript engine sorts numbers several times faster than any code here compares keys.
+ * position of the key, because the JavaScript engine sorts numbers several times faster than any code here compares
+ * keys.
  */
 
 import type { KeyList } from './keyIndexData';
@@ -10,8 +11,8 @@ import { bigEndian32 } from './storedRecord';
 export const sameKeyFlag = 2 ** 30;
 
 /**
- * The bytes of a key in the upper half of a number. The lower half contains how many of them belong to the key, then its
- * position.
+ * The bytes of a key in the upper half of a number. The lower half contains how many of them belong to the key, then
+ * its position.
  */
 const wordBytes = 4;
 const placeBits = 29;
@@ -103,7 +104,10 @@ function shortWord(bytes: Uint8Array, at: number, own: number): number {
   return word;
 }
 
-/** Flags identical keys that end within their word. Adds those that share a word and continue after it to the ranges to sort. */
+/**
+ * Flags identical keys that end within their word. Adds those that share a word and continue after it to the ranges to
+ * sort.
+ */
 function splitRange(range: Uint32Array, start: number, depth: number, { halves }: SortingRoom, ranges: number[]): void {
   for (let from = 0; from < range.length; ) {
     const word = halves[from * 2 + 1];

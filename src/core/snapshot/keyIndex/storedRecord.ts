@@ -1,15 +1,15 @@
 /**
  * An element of the `key` bucket. Its key is a revision: main i64 big-endian, `_`, sub i64 big-endian, and `t` if the
  * revision deleted the key (etcd-io/etcd, server/storage/mvcc/revision.go). Its value is mvccpb.KeyValue {1 key, 2
- * create_revision, 3 mod_revision, 4 version, 5 value, 6 lease} (api/mvccpb/kv.proto); that of a deletion contains only the
- * key.
+ * create_revision, 3 mod_revision, 4 version, 5 value, 6 lease} (api/mvccpb/kv.proto); that of a deletion contains only
+ * the key.
  */
 import { keptBytes, maxBytesInPiece } from '../../base/keptBytes';
 import type { KeyValue } from '../../base/keyValue';
 
 /**
- * The positions of a record's parts, and its numbers as halves. The object is reused, because a file can contain millions
- * of records.
+ * The positions of a record's parts, and its numbers as halves. The object is reused, because a file can contain
+ * millions of records.
  */
 export interface StoredRecord {
   keyStart: number;

@@ -1,6 +1,7 @@
 /**
- * Turns the SQLite database of kine, such as `state.db` of k3s, into a snapshot, so that everything that reads one reads it too. Its table
- * has a row for each change, and the ID of a row is its revision (k3s-io/kine, pkg/drivers/sqlite and pkg/logstructured/sqllog).
+ * Turns the SQLite database of kine, such as `state.db` of k3s, into a snapshot, so that everything that reads one
+ * reads it too. Its table has a row for each change, and the ID of a row is its revision (k3s-io/kine,
+ * pkg/drivers/sqlite and pkg/logstructured/sqllog).
  */
 
 import type { Database } from 'node-sqlite3-wasm';
@@ -41,8 +42,8 @@ const maxLeases = 10_000;
 
 /**
  * Yields the progress from 0 to 1.
- * @throws EtcdscopeError `snapshot.notDatabase` with the format `sqlite` for a database of a different program; `snapshot.notUnpacked` with
- * the reason `damaged`; the errors of `writeSnapshot`.
+ * @throws EtcdscopeError `snapshot.notDatabase` with the format `sqlite` for a database of a different program;
+ * `snapshot.notUnpacked` with the reason `damaged`; the errors of `writeSnapshot`.
  */
 export async function* convertKine({
   path,
@@ -59,7 +60,8 @@ export async function* convertKine({
     const origin = { isCorrupted: journal !== undefined && readUpTo(journal.file, 0, 8).some(byte => byte !== 0) };
     const commits = log ? countCommittedFrames(log) : 0;
     database = new Database(path, { fileMustExist: true });
-    // Without shared memory, SQLite reads a `-wal` file only with this lock (sqlite.org/wal.html, 8). With the last one, it opens a file that is cut off.
+    // Without shared memory, SQLite reads a `-wal` file only with this lock (sqlite.org/wal.html, 8). With the last
+    // one, it opens a file that is cut off.
     database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA writable_schema = ON');
     // A view or a computed column of that name could run forever.
     const columns = database.get(
@@ -77,14 +79,13 @@ export async function* convertKine({
       }
     };
     const [, frames = 0] = ask('PRAGMA wal_checkpoint');
-    // SQLite ignores the frames after one with a wrong checksum, and zeros in the place of a part of a value, without an error.
+    // SQLite ignores the frames after one with a wrong checksum, and zeros in the place of a part of a value, without
+    // an error.
     const [state] = ask("PRAGMA quick_check('kine')");
     origin.isCorrupted ||= state !== 'ok';
     const isLogWhole = commits !== undefined && Math.max(0, Number(frames)) >= commits;
-    const [[count = 0], [compacted]] = [
-      ask('SELECT count(*) FROM kine'),
-      ask(`SELECT prev_revision FROM kine WHERE name = '${compactionRow}'`),
-    ];
+    const [count = 0] = ask('SELECT count(*) FROM kine');
+    const [compacted] = ask(`SELECT prev_revision FROM kine WHERE name = '${compactionRow}'`);
     const leases = new Map<bigint, BucketEntry>();
     yield* writeSnapshot(output, {
       records: recordsOf(database, fileSize, leases, origin),
@@ -116,11 +117,15 @@ function* recordsOf(
   const keys = new KeyTable(1024, 64 * 1024);
   // kine stores no versions. These count the writes that the file still has.
   const versions: number[] = [];
-  let [last, bytesLeft] = [0n, 2 * fileSize];
+  let last = 0n;
+  let bytesLeft = 2 * fileSize;
   try {
     for (const row of statement.iterate()) {
-      const [key, value] = [bytesOf(row.name), bytesOf(row.value)];
-      const [modRevision, lease, isDeletion] = [integerOf(row.id), integerOf(row.lease), Boolean(row.deleted)];
+      const key = bytesOf(row.name);
+      const value = bytesOf(row.value);
+      const modRevision = integerOf(row.id);
+      const lease = integerOf(row.lease);
+      const isDeletion = Boolean(row.deleted);
       bytesLeft -= key.length + value.length;
       if (modRevision <= last || bytesLeft < 0) {
         throw new EtcdscopeError('snapshot.notUnpacked', { reason: 'damaged' });

@@ -1,15 +1,22 @@
-/** Checks the `-wal` file of SQLite (sqlite.org/fileformat.html, 4). SQLite itself ignores what it cannot verify, without an error. */
+/**
+ * Checks the `-wal` file of SQLite (sqlite.org/fileformat.html, 4). SQLite itself ignores what it cannot verify,
+ * without an error.
+ */
 import { type JobFile, readUpTo } from '../pages/fileReads';
 
 /** `absent`: there is none. `corrupted`: it can have had transactions that SQLite has not read. */
 export type WalFileState = 'absent' | 'read' | 'corrupted';
 
-const [headerBytes, frameHeaderBytes] = [32, 24];
+const headerBytes = 32;
+const frameHeaderBytes = 24;
 /** The last bit is set if the checksums read their words as big-endian. */
 const magic = 0x377f0682;
 const minPageBytes = 512;
 
-/** Returns the number of frames up to the last one that ends a transaction, whatever their checksums are; undefined if the file is broken. */
+/**
+ * Returns the number of frames up to the last one that ends a transaction, whatever their checksums are; undefined if
+ * the file is broken.
+ */
 export function countCommittedFrames({ file, fileSize }: JobFile): number | undefined {
   if (fileSize === 0) {
     return 0;
@@ -44,7 +51,8 @@ function isValidHeader(header: Buffer): boolean {
     return false;
   }
   const word = (at: number) => (header.readUInt32BE(0) === magic ? header.readUInt32LE(at) : header.readUInt32BE(at));
-  let [first, second] = [0, 0];
+  let first = 0;
+  let second = 0;
   for (let at = 0; at < 24; at += 8) {
     first = (first + word(at) + second) >>> 0;
     second = (second + word(at + 4) + first) >>> 0;

@@ -1,7 +1,7 @@
 /**
- * A page with its overflow, whose header has been validated. Header, 16 bytes: id u64, flags u16, count u16, overflow u32.
- * Element of a branch, 16 bytes: position, key size, page id u64; of a leaf: flags, position, key size, value size.
- * Positions are relative to the element itself (etcd-io/bbolt, internal/common/page.go).
+ * A page with its overflow, whose header has been validated. Header, 16 bytes: id u64, flags u16, count u16, overflow
+ * u32. Element of a branch, 16 bytes: position, key size, page id u64; of a leaf: flags, position, key size, value
+ * size. Positions are relative to the element itself (etcd-io/bbolt, internal/common/page.go).
  */
 import type { DamageReason } from './damage';
 import { readUint16, readUint32, readUint64 } from './fileReads';
@@ -32,8 +32,8 @@ export const pageHeaderBytes = 16;
 export const elementBytes = 16;
 
 /**
- * The maximum size of a page with its overflow in bytes. A page contains at least two values, and etcd's largest value is
- * 1.5 MiB unless --max-request-bytes is increased.
+ * The maximum size of a page with its overflow in bytes. A page contains at least two values, and etcd's largest value
+ * is 1.5 MiB unless --max-request-bytes is increased.
  */
 export const largestRun = 64 * 1024 * 1024;
 
@@ -74,8 +74,8 @@ export function checkedPage(page: Page): Page | DamageReason {
 
 /**
  * Visits the elements of a leaf in order, and returns the number of invalid ones, which are skipped: those outside the
- * page, and those that exceed the total size of the page. A corrupted page can therefore not appear to contain more data
- * than it has.
+ * page, and those that exceed the total size of the page. A corrupted page can therefore not appear to contain more
+ * data than it has.
  */
 export function visitElements(leaf: Page, visit: ElementVisitor): number {
   const { view, start, end, count } = leaf;
@@ -104,8 +104,8 @@ export function elementHeaderRange(index: number): readonly [start: number, end:
 }
 
 /**
- * Returns the position of a leaf's element in its page, according to its header; undefined if it exceeds the maximum page
- * size.
+ * Returns the position of a leaf's element in its page, according to its header; undefined if it exceeds the maximum
+ * page size.
  */
 export function elementRange(
   header: Uint8Array,

@@ -3,8 +3,8 @@ import { elementBytes, type Page, pageHeaderBytes } from './boltPage';
 import { readUint64 } from './fileReads';
 
 /**
- * The key under which each page is listed in its branch. bbolt searches by these keys, and keeps each equal to the first key of its page
- * (etcd-io/bbolt, node.go, `spill`). A walk from leaf to leaf never reads them.
+ * The key under which each page is listed in its branch. bbolt searches by these keys, and keeps each equal to the
+ * first key of its page (etcd-io/bbolt, node.go, `spill`). A walk from leaf to leaf never reads them.
  */
 export class BranchKeys {
   /** For each page a checksum of that key; 0 if no branch has listed it. */
@@ -14,7 +14,10 @@ export class BranchKeys {
     this.checksums = new Int32Array(pageCount);
   }
 
-  /** Returns false if a page does not begin with the key that its branch has. Call it for a branch before the pages below it. */
+  /**
+   * Returns false if a page does not begin with the key that its branch has. Call it for a branch before the pages
+   * below it.
+   */
   check(page: Page): boolean {
     const expected = this.checksums[page.id];
     if (!page.isLeaf) {

@@ -1,6 +1,6 @@
 /**
- * A bucket: a tree of pages inside the file's root bucket. Its value contains the root page u64 and a sequence u64. A small
- * bucket has root page 0, and its only page follows inline (etcd-io/bbolt, internal/common/inode.go, bucket.go).
+ * A bucket: a tree of pages inside the file's root bucket. Its value contains the root page u64 and a sequence u64. A
+ * small bucket has root page 0, and its only page follows inline (etcd-io/bbolt, internal/common/inode.go, bucket.go).
  */
 
 import { textFromBytes } from '../../base/bytes';
@@ -47,7 +47,10 @@ const maxBuckets = 10_000;
 /** Bytes. bbolt stores a bucket inline if it is not larger than a quarter of a page, and names are short. */
 const maxInlineBytes = 64 * 1024;
 
-/** Levels of a tree. Three are usual. A file with the maximum number of pages, 2^28, has at most 28, with two keys per branch. */
+/**
+ * Levels of a tree. Three are usual. A file with the maximum number of pages, 2^28, has at most 28, with two keys per
+ * branch.
+ */
 const maxLevels = 64;
 
 /** The number of pages in a level from which equal shares of them contain about equal shares of all leaves. */
@@ -139,7 +142,10 @@ export interface BucketShare {
 
 export const wholeBucket: BucketShare = { from: 0, to: 1 };
 
-/** Visits the leaves of a bucket, or of a share of it, in key order. Unreadable pages are recorded as damage and skipped. */
+/**
+ * Visits the leaves of a bucket, or of a share of it, in key order. Unreadable pages are recorded as damage and
+ * skipped.
+ */
 export function* walkBucket(
   walk: Walk,
   bucket: Bucket,
@@ -176,8 +182,9 @@ export function inlinePage(bytes: Uint8Array, holder: number): Page | 'wrongType
 }
 
 /**
- * Visits everything below the given pages of one level. All leaves of a tree have the same depth, so a level of branches is
- * replaced by the next one until the leaves are reached. A single corrupted page does not affect the others.
+ * Visits everything below the given pages of one level. All leaves of a tree have the same depth, so a level of
+ * branches is replaced by the next one until the leaves are reached. A single corrupted page does not affect the
+ * others.
  */
 function* walkPages(
   walk: Walk,
@@ -223,7 +230,10 @@ function* walkPages(
   });
 }
 
-/** Returns the pages of a level that belong to a share. The pages of all levels above are common to the walks of all shares. */
+/**
+ * Returns the pages of a level that belong to a share. The pages of all levels above are common to the walks of all
+ * shares.
+ */
 function shareOf({ reached }: Walk, level: readonly number[], { from, to }: BucketShare): number[] {
   reached.beginShare();
   return level.slice(Math.floor(level.length * from), Math.floor(level.length * to));
@@ -310,8 +320,8 @@ export interface BucketEntry {
 const maxEntryBytes = 1024 * 1024;
 
 /**
- * Returns copies of the first `max` entries of a bucket. Omits nested buckets, and entries that are larger than any that
- * etcd writes.
+ * Returns copies of the first `max` entries of a bucket. Omits nested buckets, and entries that are larger than any
+ * that etcd writes.
  */
 export function* entriesOf(walk: Walk, bucket: Bucket, max: number): Generator<void, readonly BucketEntry[]> {
   const entries: BucketEntry[] = [];

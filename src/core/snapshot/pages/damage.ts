@@ -50,8 +50,8 @@ export class Damage {
   private readonly pages = new Map<number, DamageReason>();
 
   /**
-   * Records a page. The number can be any value, because it can come from a corrupted pointer. If a page is recorded twice,
-   * the first reason is kept.
+   * Records a page. The number can be any value, because it can come from a corrupted pointer. If a page is recorded
+   * twice, the first reason is kept.
    */
   note(page: number, reason: DamageReason): void {
     if (!this.pages.has(page) && this.pages.size < maxPagesCounted) {

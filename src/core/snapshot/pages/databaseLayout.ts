@@ -1,7 +1,7 @@
 /**
- * The layout of a bbolt file, from the two meta pages at its start (etcd-io/bbolt, internal/common/meta.go and db.go). Each
- * contains magic, version, page size, flags, root bucket, freelist page, high-water page, transaction ID and a checksum
- * over these. The valid meta page with the higher transaction ID is the current one.
+ * The layout of a bbolt file, from the two meta pages at its start (etcd-io/bbolt, internal/common/meta.go and db.go).
+ * Each contains magic, version, page size, flags, root bucket, freelist page, high-water page, transaction ID and a
+ * checksum over these. The valid meta page with the higher transaction ID is the current one.
  */
 import { EtcdscopeError } from '../../base/errors';
 import { formatBytes, formatOf } from '../archive/fileFormat';
@@ -44,8 +44,8 @@ const noFreelist = 2 ** 64;
 
 /**
  * @param fileSize The maximum size of the database in bytes.
- * @throws EtcdscopeError `snapshot.notDatabase` with fact `reason`: `empty`, `tooShort`, `magic`, `version`, `checksum`,
- * `pageSize`, and `format`, a `FileFormat`, if it is known; `snapshot.tooLarge`; `snapshot.unreadable`.
+ * @throws EtcdscopeError `snapshot.notDatabase` with fact `reason`: `empty`, `tooShort`, `magic`, `version`,
+ * `checksum`, `pageSize`, and `format`, a `FileFormat`, if it is known; `snapshot.tooLarge`; `snapshot.unreadable`.
  */
 export function readDatabaseLayout(file: number, fileSize: number): DatabaseLayout {
   if (fileSize === 0) {
@@ -75,7 +75,10 @@ export function readDatabaseLayout(file: number, fileSize: number): DatabaseLayo
   };
 }
 
-/** Finds the second meta page if the first one is invalid. The page size is then unknown, so all possible positions are tried. */
+/**
+ * Finds the second meta page if the first one is invalid. The page size is then unknown, so all possible positions are
+ * tried.
+ */
 function findSecondMeta(file: number): Meta | undefined {
   for (let pageSize = smallestPage; pageSize <= largestPage; pageSize *= 2) {
     const meta = readMeta(file, pageSize);
@@ -145,7 +148,8 @@ function viewOf(bytes: Uint8Array): DataView {
 
 /**
  * Returns true if the database was written to after its layout was read. Each write creates a new transaction.
- * @param tolerated The number of transactions that do not count. bbolt overwrites no page that the transaction before needs.
+ * @param tolerated The number of transactions that do not count. bbolt overwrites no page that the transaction before
+ * needs.
  */
 export function hasNewTransaction(file: number, layout: DatabaseLayout, tolerated = 0n): boolean {
   const metas = [0, layout.pageSize].map(position => readExactly(file, position, pageHeaderBytes + metaBytes));

@@ -5,8 +5,8 @@ import type { DatabaseLayout } from './databaseLayout';
 import { readInto } from './fileReads';
 
 /**
- * The bytes of the pages that are read ahead, without their overflow. They stay in a core's cache until they are processed, which is three
- * times as fast as reading a megabyte at once.
+ * The bytes of the pages that are read ahead, without their overflow. They stay in a core's cache until they are
+ * processed, which is three times as fast as reading a megabyte at once.
  */
 const aheadBytes = 64 * 1024;
 /** Has room for their overflow: a leaf with Kubernetes objects takes several pages. */

@@ -20,8 +20,8 @@ export function areApart(first: ReachedShare, second: ReachedShare): boolean {
 }
 
 /**
- * The pages that a walk has reached. Each page belongs to one position in one tree, so a second reference to it is damage.
- * This also prevents endless cycles.
+ * The pages that a walk has reached. Each page belongs to one position in one tree, so a second reference to it is
+ * damage. This also prevents endless cycles.
  */
 export class ReachedPages {
   readonly pages: PageSet;

@@ -1,10 +1,10 @@
 /**
  * Puts one history together from what the databases still have and what the log replays.
  *
- * The changes in databases are facts. The log has requests without revisions, so a replay must begin at a known place: the first entry of
- * the cluster, the last entry that a database has applied, or an entry that writes exactly what a database has at some revision. From there
- * it is compared with the databases wherever they have a change. What it has produced since the last agreement is taken back if they
- * disagree. Revisions that neither provides are gaps.
+ * The changes in databases are facts. The log has requests without revisions, so a replay must begin at a known place:
+ * the first entry of the cluster, the last entry that a database has applied, or an entry that writes exactly what a
+ * database has at some revision. From there it is compared with the databases wherever they have a change. What it has
+ * produced since the last agreement is taken back if they disagree. Revisions that neither provides are gaps.
  */
 
 import { putsIn } from '../wal/loggedRequest';
@@ -26,7 +26,9 @@ export function* buildHistory(history: JoinedHistory): Generator<number, void> {
   if (log?.entries.isFromBeginning) {
     yield* new LogRun(history, log, true).from(1);
   }
-  for (let [steps, tried] = [0, 0]; ; ) {
+  let steps = 0;
+  let tried = 0;
+  for (;;) {
     const next = stored.current;
     const ended = history.compacted.find(
       tree =>
@@ -96,7 +98,10 @@ function finishHistory(history: JoinedHistory): void {
   }
 }
 
-/** Names the keys of the entries between a hole in the log and one at which a replay can begin. Their revisions are in a gap. */
+/**
+ * Names the keys of the entries between a hole in the log and one at which a replay can begin. Their revisions are in a
+ * gap.
+ */
 function* doubtAfterHole(history: JoinedHistory, log: JoinedLog, entry: number): Generator<number, void> {
   const hole = log.entries.holes.find(({ from, to }) => from === history.lastIndex + 1 && to < entry);
   const { keys } = history.table.replay;

@@ -14,7 +14,10 @@ export const mark = {
   verified: 4,
   /** There is a sign that bytes of the value have changed. */
   suspect: 8,
-  /** A deletion that no file has: a database lacks the key, so a compaction has removed it, or its later changes are unreadable. */
+  /**
+   * A deletion that no file has: a database lacks the key, so a compaction has removed it, or its later changes are
+   * unreadable.
+   */
   inferred: 16,
   /** The second case cannot be ruled out. */
   maybe: 32,
@@ -116,7 +119,10 @@ export class ChangeTable {
     }
   }
 
-  /** Returns bytes that are valid until the next call. @throws EtcdscopeError `snapshot.changed`, `snapshot.unreadable`. */
+  /**
+   * Returns bytes that are valid until the next call.
+   * @throws EtcdscopeError `snapshot.changed`, `snapshot.unreadable`.
+   */
   valueOf(row: number): Uint8Array {
     const { source, position, element, length } = this.rows;
     const own = source[row] === earlierRow ? (position[row] as number) : row;
@@ -159,7 +165,8 @@ export class ChangeTable {
 }
 
 /** The number of bytes to read at a new place, and while the reads follow each other. */
-const [smallWindow, largeWindow] = [8 * 1024, 128 * 1024];
+const smallWindow = 8 * 1024;
+const largeWindow = 128 * 1024;
 
 /** Reads small parts of a file with few system calls, if they are near each other. */
 class FileWindow {

@@ -39,7 +39,10 @@ export const keyClasses = [
 export type KeyClass = (typeof keyClasses)[number];
 
 export interface KeyAccount extends Readonly<Record<KeyClass, KeyList>> {
-  /** The number of keys in the result; of those among them that are certain; and of those whose values nothing has checked. */
+  /**
+   * The number of keys in the result; of those among them that are certain; and of those whose values nothing has
+   * checked.
+   */
   readonly total: number;
   readonly certain: number;
   readonly unchecked: number;
@@ -82,7 +85,8 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
   const earliest = isWithoutHistory || without.length > 0 ? revision : lastGap;
   const compactRevision = findCompactRevision(history, { earliest, revision, lastGap });
   const kept = keptRows(history, chooser.current, compactRevision, revision);
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   for (let row = 0; row < rows.count; row++) {
     count += kept[row] as number;
     bytes += (kept[row] as number) * ((rows.length[row] as number) + recordOverheadBytes);
@@ -296,7 +300,10 @@ interface OpenDoubts {
   readonly unprovenAfter: number | undefined;
 }
 
-/** Returns the doubts that matter for a result at a revision: for each key the last one, and the first that affects all later writes. */
+/**
+ * Returns the doubts that matter for a result at a revision: for each key the last one, and the first that affects all
+ * later writes.
+ */
 function findOpenDoubts(history: JoinedHistory, revision: number, exactAt: number): OpenDoubts {
   const lastBefore = revision === history.revision ? revision : revision - 1;
   const isOpen = (doubt: Omit<Doubt, 'key'>) => doubt.revision <= lastBefore && !history.isSuperseded(doubt, revision);

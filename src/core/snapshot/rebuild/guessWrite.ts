@@ -1,4 +1,7 @@
-/** Decides the writes of Kubernetes while changes are missing. Each names the revision of its key, which a client has read. */
+/**
+ * Decides the writes of Kubernetes while changes are missing. Each names the revision of its key, which a client has
+ * read.
+ */
 import { guardOf } from '../wal/guardedWrite';
 import { changesIn, type LoggedCompare, type LoggedRequest } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
@@ -49,7 +52,10 @@ export function guessWrite(history: KnownHistory, request: LoggedRequest, source
   return { guard, key, isAssumed, isUnknown, isKeyKnown, isDeletionOfLostKey };
 }
 
-/** Gives the row of a write the least version that its request implies. Marks it as `isLikely` if its numbers can be different. */
+/**
+ * Gives the row of a write the least version that its request implies. Marks it as `isLikely` if its numbers can be
+ * different.
+ */
 export function correctNumbers(
   { rows, before }: ChangeTable,
   { guard, isAssumed, isKeyKnown }: Guess,

@@ -39,7 +39,10 @@ export class JoinedHistory {
   readonly doubts: Doubt[] = [];
   /** The outcomes that no witness has confirmed, although the keys before them were known. */
   assumptions: Assumption[] = [];
-  /** By how much witnesses were ahead of the replay, in the order of the log. After a restore, this shows how far it has raised the revision. */
+  /**
+   * By how much witnesses were ahead of the replay, in the order of the log. After a restore, this shows how far it has
+   * raised the revision.
+   */
   readonly offsets = new Set<number>();
   /** The first entries that write what a database has, with its revisions. */
   readonly anchors = new Map<number, number>();
@@ -91,8 +94,8 @@ export class JoinedHistory {
   }
 
   /**
-   * True if the cluster can have been restored from a different snapshot than the origin. Without a raised revision, a later database that
-   * agrees with the replay rules that out.
+   * True if the cluster can have been restored from a different snapshot than the origin. Without a raised revision, a
+   * later database that agrees with the replay rules that out.
    */
   get isOriginAssumed(): boolean {
     const { origin } = this;
@@ -115,7 +118,10 @@ export class JoinedHistory {
     return this.stored.related.has(database);
   }
 
-  /** Returns the gaps up to a revision in which keys can be lost: those that no database bridges with the keys that its compaction has left. */
+  /**
+   * Returns the gaps up to a revision in which keys can be lost: those that no database bridges with the keys that its
+   * compaction has left.
+   */
   lostUpTo(revision: number): readonly RevisionRange[] {
     return this.compacted.reduce(
       (lost, { compactRevision: compacted, holes }) => {
@@ -127,7 +133,10 @@ export class JoinedHistory {
     );
   }
 
-  /** Returns true if a database has all keys after a request, so that its outcome does not matter for a result at a revision. */
+  /**
+   * Returns true if a database has all keys after a request, so that its outcome does not matter for a result at a
+   * revision.
+   */
   isSuperseded({ index, revision }: Omit<Doubt, 'key'>, target: number): boolean {
     return this.compacted.some(tree => {
       const [hole] = tree.holes;
@@ -188,7 +197,10 @@ export class JoinedHistory {
     }
   }
 
-  /** A database has exactly the keys that existed at its last compaction. Removes the others, whose deletions were in a gap or were misjudged. */
+  /**
+   * A database has exactly the keys that existed at its last compaction. Removes the others, whose deletions were in a
+   * gap or were misjudged.
+   */
   passCompactions(revision: number, hasAssumptions = this.assumptions.length > 0): void {
     const { table, compacted } = this;
     const { keys } = table.replay;
@@ -238,7 +250,10 @@ export class JoinedHistory {
     };
   }
 
-  /** Returns a tree that shows that a row was still the last change of its key at a revision, because its later compaction has kept it. */
+  /**
+   * Returns a tree that shows that a row was still the last change of its key at a revision, because its later
+   * compaction has kept it.
+   */
   keeperOf(row: number, revision: number): StoredTree | undefined {
     const holders = this.table.holders[row] ?? 0;
     return holders === 0

@@ -29,7 +29,10 @@ const maxWrites = 2 ** 22;
 const maxEvents = 2 ** 21;
 
 export class JoinedLog {
-  /** True if the logs of all voters show that no majority has the entries after `last`, so that no client got an answer for them. */
+  /**
+   * True if the logs of all voters show that no majority has the entries after `last`, so that no client got an answer
+   * for them.
+   */
   isRestUnacknowledged = false;
   readonly requests: EntryRequests;
   /** The Raft index of the last entry that was certainly committed. */
@@ -98,7 +101,10 @@ export class JoinedLog {
     return bytes.subarray(start, end);
   }
 
-  /** What a database has applied was committed. So was everything after it, if it shows that the member was the only one. */
+  /**
+   * What a database has applied was committed. So was everything after it, if it shows that the member was the only
+   * one.
+   */
   confirmBy(trees: readonly StoredTree[]): void {
     const { memberId, voters, holes, last } = this.entries;
     for (const { index, facts } of trees.filter(tree => this.reaches(tree))) {
@@ -143,7 +149,8 @@ export class JoinedLog {
 /**
  * Joins the logs of members of one cluster. Returns undefined if none has an entry. Yields the progress from 0 to 1.
  * @param firstSource The number of the first file of a log among the files with values.
- * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory`; `snapshot.unreadable`, `snapshot.tooLarge`.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory`; `snapshot.unreadable`,
+ * `snapshot.tooLarge`.
  */
 export function* joinLogs(
   logs: readonly LogOfSource[],
@@ -154,7 +161,9 @@ export function* joinLogs(
   const read: (LogOfSource & { readonly entries: LoggedEntries })[] = [];
   for (const [at, log] of logs.entries()) {
     const entries = yield* scaled(readEntries(log.segments, memory, true), at / logs.length, (at + 1) / logs.length);
-    read.push(...(entries.count > 0 ? [{ ...log, entries }] : []));
+    if (entries.count > 0) {
+      read.push({ ...log, entries });
+    }
   }
   // Raft elects the member whose last entry has the highest term, so that log has all that was committed.
   const termOf = ({ entries }: (typeof read)[number]) => entries.termOf(entries.last) ?? 0;

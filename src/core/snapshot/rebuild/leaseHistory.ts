@@ -5,7 +5,10 @@ import type { JoinedLog, LeaseEvent } from './joinedLog';
 import type { Outcome } from './outcome';
 import { leaseEntry } from './writeSnapshot';
 
-/** Seconds for a lease whose TTL is lost: that of the Events of Kubernetes. Without a lease, its keys would never expire. */
+/**
+ * Seconds for a lease whose TTL is lost: that of the Events of Kubernetes. Without a lease, its keys would never
+ * expire.
+ */
 const assumedTimeToLive = 3600n;
 /** Of a lease that clients grant again and again, only this many requests are followed. */
 const maxEvents = 200;
@@ -35,7 +38,10 @@ export interface ChosenLeases {
   readonly areLeasesUnproven: boolean;
 }
 
-/** The leases at any entry of the log. A database wins up to its last entry; from there, only the requests count that etcd has accepted. */
+/**
+ * The leases at any entry of the log. A database wins up to its last entry; from there, only the requests count that
+ * etcd has accepted.
+ */
 export class LeaseHistory {
   /** The outcomes of revocations that a replay has decided, by their entry. They depend on the keys of the lease. */
   readonly decided = new Map<number, Outcome>();
@@ -94,7 +100,10 @@ export class LeaseHistory {
   }
 }
 
-/** Seconds. etcd raises a shorter TTL to one and a half election timeouts, which are rarely above 5 s (server/etcdserver/server.go, minTTL). */
+/**
+ * Seconds. etcd raises a shorter TTL to one and a half election timeouts, which are rarely above 5 s
+ * (server/etcdserver/server.go, minTTL).
+ */
 const maxRaisedTimeToLive = 8n;
 
 /** Returns true if two records of a lease differ in what never changes: its ID and its TTL. */
@@ -117,7 +126,9 @@ export function encodeLeases(
   };
 }
 
-/** Returns the entries of the bucket `lease` by their keys, which are the IDs (server/lease/lessor.go, int64ToBytes). */
+/**
+ * Returns the entries of the bucket `lease` by their keys, which are the IDs (server/lease/lessor.go, int64ToBytes).
+ */
 export function leasesById(entries: readonly BucketEntry[] = []): StoredLeases['leases'] {
   const valid = entries.filter(({ key }) => key.length === 8);
   return new Map(valid.map(entry => [Buffer.from(entry.key).readBigInt64BE(), entry]));
@@ -127,7 +138,10 @@ function storedState({ leases }: StoredLeases, lease: bigint): LeaseState {
   return { exists: leases.has(lease), isProven: true, content: leases.get(lease) };
 }
 
-/** etcd puts a part of the ID of the member into the first two bytes (pkg/idutil). Clients that choose IDs use small ones. */
+/**
+ * etcd puts a part of the ID of the member into the first two bytes (pkg/idutil). Clients that choose IDs use small
+ * ones.
+ */
 const minGeneratedId = 2n ** 48n;
 
 function applyEvent(before: LeaseState, event: LeaseEvent, { isRefused, isProven }: Outcome): LeaseState {

@@ -10,7 +10,10 @@ import { judgeRequest } from './judgeRequest';
 import { maxChangedValues, otherHistory, type StoredChange } from './storedRevisions';
 import { Witnesses } from './witnesses';
 
-/** The same value can have been written to a key twice, once before the log begins. It takes this many agreements to rule that out. */
+/**
+ * The same value can have been written to a key twice, once before the log begins. It takes this many agreements to
+ * rule that out.
+ */
 const minAgreements = 3;
 
 /** A replay of the log from one known place, which adds to a history as long as the databases agree. */
@@ -19,9 +22,15 @@ export class LogRun {
   private agreements = 0;
   private agreed: HistoryState;
   private isOver = false;
-  /** True after a request whose outcome depends on missing keys. Two wrong ones can add up to the right number of revisions. */
+  /**
+   * True after a request whose outcome depends on missing keys. Two wrong ones can add up to the right number of
+   * revisions.
+   */
   private isUnsettled = false;
-  /** The outcomes since the last agreement that can be wrong. The count of revisions proves them only if all are of one kind. */
+  /**
+   * The outcomes since the last agreement that can be wrong. The count of revisions proves them only if all are of one
+   * kind.
+   */
   private readonly guessed = new Set<'written' | 'refused'>();
   /** The rows since the last agreement that `guessWrite` has decided. */
   private readonly guarded = new Set<number>();
@@ -48,7 +57,8 @@ export class LogRun {
       { first, last: this.log.lastFrom(first) },
       (index, request, source) => {
         this.history.entriesLeft--;
-        const [firstRow, revision] = [table.rows.count, this.history.revision];
+        const firstRow = table.rows.count;
+        const revision = this.history.revision;
         // The side state has the alarms and the grants.
         if (request && request.kind !== 'alarm' && request.kind !== 'grant') {
           this.apply(index, request, source);
@@ -89,7 +99,8 @@ export class LogRun {
   private apply(index: number, request: LoggedRequest, source: RequestSource): void {
     const { history, witnesses } = this;
     const { replay, rows } = history.table;
-    const [firstRow, revision] = [rows.count, history.revision];
+    const firstRow = rows.count;
+    const revision = history.revision;
     if (history.isExact) {
       witnesses.hear(index, request, source, this.agreed.revision);
     } else {
@@ -122,8 +133,8 @@ export class LogRun {
   }
 
   /**
-   * Returns true if a different member, or this one after a restart, can have applied an entry. Some releases then skip the reads of a
-   * transaction, so that these cannot fail (etcd-io/etcd#18667).
+   * Returns true if a different member, or this one after a restart, can have applied an entry. Some releases then skip
+   * the reads of a transaction, so that these cannot fail (etcd-io/etcd#18667).
    */
   private isAppliedWithoutClient(index: number): boolean {
     const { entries } = this.log;
@@ -166,7 +177,8 @@ export class LogRun {
   private perform(request: LoggedRequest, source: RequestSource): void {
     const { table, isExact, origin, updates, compactions } = this.history;
     const { replay, rows } = table;
-    const [firstRow, compactRevision] = [rows.count, replay.compactRevision];
+    const firstRow = rows.count;
+    const compactRevision = replay.compactRevision;
     const guess = isExact ? undefined : guessWrite(this.history, request, source);
     if (guess?.isDeletionOfLostKey) {
       // It takes a revision too. Any row will do until it is deleted.
@@ -203,7 +215,10 @@ export class LogRun {
     return this.isProven && this.agreed.isExact && this.witnesses.isSettled;
   }
 
-  /** Compares the revision that was just replayed with the databases. Returns true if they have it, and agree. Ends the run if they differ. */
+  /**
+   * Compares the revision that was just replayed with the databases. Returns true if they have it, and agree. Ends the
+   * run if they differ.
+   */
   private compare(firstRow: number): boolean {
     const { table, stored } = this.history;
     const { rows } = table;
@@ -253,11 +268,9 @@ export class LogRun {
     }
     for (const change of changes) {
       const row = rowOf(change);
-      [rows.createRevision[row], rows.version[row], rows.isLikely[row]] = [
-        change.row.createRevision,
-        change.row.version,
-        0,
-      ];
+      rows.createRevision[row] = change.row.createRevision;
+      rows.version[row] = change.row.version;
+      rows.isLikely[row] = 0;
       table.holders[row] = change.holders;
       stored.related.add(change.tree.database);
       table.marks[row] = mark.verified | mark.stored;
@@ -271,7 +284,10 @@ export class LogRun {
     return true;
   }
 
-  /** Returns true if a database has applied this entry last, and is at the same revision. Ends the run if it is at an earlier one. */
+  /**
+   * Returns true if a database has applied this entry last, and is at the same revision. Ends the run if it is at an
+   * earlier one.
+   */
   private passDatabases(index: number): boolean {
     let isAgreed = false;
     for (const tree of this.history.compacted) {
@@ -294,7 +310,9 @@ export class LogRun {
     return isAgreed && !this.isOver;
   }
 
-  /** The numbering is right up to here, so the requests since the last agreement had the outcomes that were replayed. */
+  /**
+   * The numbering is right up to here, so the requests since the last agreement had the outcomes that were replayed.
+   */
   private agree(): void {
     const { guarded, agreed, isUnsettled } = this;
     const { table, doubts } = this.history;

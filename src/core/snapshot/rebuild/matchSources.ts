@@ -1,4 +1,7 @@
-/** Checks that sources are of one cluster, and finds those from before it was restored. Their changes are compared later, while they are read. */
+/**
+ * Checks that sources are of one cluster, and finds those from before it was restored. Their changes are compared
+ * later, while they are read.
+ */
 
 import { matchDatabase } from '../wal/databaseMatch';
 import { readIfPossible } from '../wal/databaseStart';
@@ -61,9 +64,10 @@ export function* matchSources(
 }
 
 /**
- * Checks the backups whose members are not those of a data directory. A restore gives all members new IDs, but keeps the changes.
- * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` if nothing shows a restore, and `otherHistory` for a backup
- * with writes that a restore has discarded.
+ * Checks the backups whose members are not those of a data directory. A restore gives all members new IDs, but keeps
+ * the changes.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` if nothing shows a restore, and
+ * `otherHistory` for a backup with writes that a restore has discarded.
  */
 export function requireCommonHistory(history: JoinedHistory): void {
   if (history.log?.entries.restoredAt !== undefined) {
@@ -98,14 +102,19 @@ function memberIds({ facts }: StoredTree): readonly bigint[] {
 }
 
 function hasOtherMembers(one: StoredTree, other: StoredTree): boolean {
-  const [ids, otherIds] = [memberIds(one), memberIds(other)];
+  const ids = memberIds(one);
+  const otherIds = memberIds(other);
   return ids.length > 0 && otherIds.length > 0 && !ids.some(id => otherIds.includes(id));
 }
 
-/** Returns true if a log has the newest values of a database. Clients write some of the same values again after a restore, but not all. */
+/**
+ * Returns true if a log has the newest values of a database. Clients write some of the same values again after a
+ * restore, but not all.
+ */
 function* hasWritesOf(log: JoinedLog, tree: StoredTree): Generator<number, boolean> {
   const database = yield* readIfPossible(tree.database);
-  let [inLog, lastEntry] = [0, 0];
+  let inLog = 0;
+  let lastEntry = 0;
   if (database) {
     yield* visitRows(database, row => {
       if (!row.isDeletion) {

@@ -144,7 +144,9 @@ export class BucketWriter {
       let position = count * elementBytes;
       data.copy(content, position, 0, dataBytes);
       for (let index = 0; index < count; index++) {
-        const [at, keyBytes, valueBytes] = [index * elementBytes, sizes[2 * index] ?? 0, sizes[2 * index + 1] ?? 0];
+        const at = index * elementBytes;
+        const keyBytes = sizes[2 * index] ?? 0;
+        const valueBytes = sizes[2 * index + 1] ?? 0;
         content.writeUInt32LE(this.hasBuckets ? bucketFlag : 0, at);
         content.writeUInt32LE(position - at, at + 4);
         content.writeUInt32LE(keyBytes, at + 8);

@@ -23,7 +23,10 @@ export interface RebuildFiles extends KeyChoices {
   readonly bump?: bigint | undefined;
   /** True to apply the end of the newest log, as Raft would if its member became the leader. */
   readonly includesUncommitted?: boolean | undefined;
-  /** An empty file that is open for reading and writing, and the bytes that it may take. Without it, there is only the account. */
+  /**
+   * An empty file that is open for reading and writing, and the bytes that it may take. Without it, there is only the
+   * account.
+   */
   readonly output?: { readonly file: number; readonly free: number } | undefined;
 }
 
@@ -34,7 +37,10 @@ export interface DatabaseAccount {
   /** Its oldest and its newest readable revision; undefined if nothing in it is readable. */
   readonly revisions: RevisionRange | undefined;
   readonly isCorrupted: boolean;
-  /** True if it has keys, but no change or entry in common with another source, so that it can be of a different cluster. */
+  /**
+   * True if it has keys, but no change or entry in common with another source, so that it can be of a different
+   * cluster.
+   */
   readonly isUnrelated: boolean;
 }
 
@@ -53,12 +59,18 @@ export interface LogAccount {
   readonly unapplied: KeyList;
   /** True if the cluster has removed the member, and has continued without it. */
   readonly isOfRemovedMember: boolean;
-  /** The source that the cluster is assumed to be restored from, because nothing else is left that its log could continue. */
+  /**
+   * The source that the cluster is assumed to be restored from, because nothing else is left that its log could
+   * continue.
+   */
   readonly origin: number | undefined;
   readonly others: JoinedLog['others'];
 }
 
-/** Why later writes can be missing: the end of a file is unreadable, a member lacks its log, or kine an intact `-wal` file. */
+/**
+ * Why later writes can be missing: the end of a file is unreadable, a member lacks its log, or kine an intact `-wal`
+ * file.
+ */
 export type LostEnd = 'unreadable' | 'noLog' | 'walFile';
 
 export interface RebuildAccount extends SideAccount {
@@ -70,7 +82,9 @@ export interface RebuildAccount extends SideAccount {
   /** The oldest readable revision of the result; 0 if all are. */
   readonly compactRevision: number;
   readonly keys: KeyAccount;
-  /** Up to the revision of the result, those whose changes are unreadable. Keys that were last written in them are lost. */
+  /**
+   * Up to the revision of the result, those whose changes are unreadable. Keys that were last written in them are lost.
+   */
   readonly lostRevisions: readonly RevisionRange[];
   /** True if the cluster can have had later revisions than the sources still show. */
   readonly isEndLost: boolean;
@@ -94,9 +108,10 @@ export const maxSources = 10;
 
 /**
  * Yields the progress from 0 to 1.
- * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory` (facts `source`, `otherSource`),
- * `severalOrigins`, `nothingReadable`, `future` (`lastRevision`, and `from` and `to` for missing entries), or `inGap` (`from`, `to`); `snapshot.notSaved`;
- * `snapshot.changed`, `snapshot.unreadable`, `snapshot.tooLarge`.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory` (facts `source`,
+ * `otherSource`), `severalOrigins`, `nothingReadable`, `future` (`lastRevision`, and `from` and `to` for missing
+ * entries), or `inGap` (`from`, `to`); `snapshot.notSaved`; `snapshot.changed`, `snapshot.unreadable`,
+ * `snapshot.tooLarge`.
  */
 export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAccount> {
   const { output } = files;
@@ -124,8 +139,8 @@ interface PlannedResult {
 }
 
 /**
- * Returns the result of the members alone if it is certain, and no backup contradicts it. A backup makes the replay begin earlier, so
- * it can bring doubts about requests that the databases of the members have long settled.
+ * Returns the result of the members alone if it is certain, and no backup contradicts it. A backup makes the replay
+ * begin earlier, so it can bring doubts about requests that the databases of the members have long settled.
  */
 function* planWithoutBackups(
   files: RebuildFiles,
@@ -267,7 +282,8 @@ function findLostEnd(
   if (isLogShort || !databases.every(isEndKnown)) {
     return 'unreadable';
   }
-  // A snapshot stands for its own moment. The database of a member is behind its log, which has each write before it is acknowledged.
+  // A snapshot stands for its own moment. The database of a member is behind its log, which has each write before it is
+  // acknowledged.
   const newest = trees.filter(tree => tree.revision === revision && isBeyondLog(tree)).map(({ database }) => database);
   if (newest.some(({ walFile }) => walFile === 'absent' || walFile === 'corrupted')) {
     return 'walFile';

@@ -42,11 +42,12 @@ export interface RebuildOptions
 }
 
 /**
- * Writes a snapshot with everything that the sources still have, which are only read. The file gets its name when it is complete and was
- * read again, and only its owner can read it. The account names the sources by their positions.
+ * Writes a snapshot with everything that the sources still have, which are only read. The file gets its name when it is
+ * complete and was read again, and only its owner can read it. The account names the sources by their positions.
  *
- * @throws EtcdscopeError the errors of `rebuildFile`, with the names of sources as `path` and `otherPath`; `snapshot.notRebuilt` with the
- * reason `tooMany`, `isSource` or `checkFailed`; `snapshot.notSaved` with `exists` or an errno code; `cancelled`.
+ * @throws EtcdscopeError the errors of `rebuildFile`, with the names of sources as `path` and `otherPath`;
+ * `snapshot.notRebuilt` with the reason `tooMany`, `isSource` or `checkFailed`; `snapshot.notSaved` with `exists` or an
+ * errno code; `cancelled`.
  */
 export async function rebuildSnapshot(
   sources: readonly RebuildSource[],
@@ -90,7 +91,8 @@ async function openSources(
     opened.push(file);
     return { file: file.handle.fd, fileSize: file.size };
   };
-  const [databases, logs]: [DatabaseFile[], LogOfSource[]] = [[], []];
+  const databases: DatabaseFile[] = [];
+  const logs: LogOfSource[] = [];
   for (const [source, { name, database, log, kine, chain }] of sources.entries()) {
     if (database !== undefined) {
       const file = keep(await openForReading(database));

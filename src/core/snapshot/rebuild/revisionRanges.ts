@@ -20,8 +20,11 @@ export function appendRange(ranges: RevisionRange[], from: number, to: number): 
 /** Returns the revisions that are in both lists. */
 export function commonRanges(one: readonly RevisionRange[], other: readonly RevisionRange[]): RevisionRange[] {
   const common: RevisionRange[] = [];
-  for (let [a, b] = [0, 0]; a < one.length && b < other.length; ) {
-    const [left, right] = [one[a] as RevisionRange, other[b] as RevisionRange];
+  let a = 0;
+  let b = 0;
+  while (a < one.length && b < other.length) {
+    const left = one[a] as RevisionRange;
+    const right = other[b] as RevisionRange;
     appendRange(common, Math.max(left.from, right.from), Math.min(left.to, right.to));
     [a, b] = left.to < right.to ? [a + 1, b] : [a, b + 1];
   }

@@ -1,7 +1,7 @@
 /** Leases, users and roles at any entry of the log, and the other buckets beside the keys. */
 
 import { bytesFromText, textFromBytes } from '../../base/bytes';
-import { firstNotBefore } from '../../base/collections';
+import { firstNotBefore, presentItems } from '../../base/collections';
 import type { BucketEntry } from '../pages/buckets';
 import { SmallMessage } from '../smallMessages';
 import { factsFrom, findRelease, type SnapshotMember } from '../survey/fileFacts';
@@ -18,7 +18,10 @@ export interface SideAccount extends Omit<ChosenLeases, 'leases'> {
   /** `lost` if no source has users and roles; a revision if they are those of a different one. */
   readonly usersFrom: 'lost' | number | undefined;
   readonly usersWithoutPassword: readonly string[];
-  /** True if a database has different users or roles than the log has made. Those of the log are taken, since it has checksums. */
+  /**
+   * True if a database has different users or roles than the log has made. Those of the log are taken, since it has
+   * checksums.
+   */
   readonly areUsersDisputed: boolean;
   /** The number of requests to change users or roles after the revision of the result. */
   readonly discardedUserChanges: number;
@@ -73,7 +76,10 @@ export class SideState {
     return this.log?.hasHole(one, other) ?? false;
   }
 
-  /** Returns true if a source shows users and roles after an entry. Otherwise, {@link authAt} returns those of a different moment. */
+  /**
+   * Returns true if a source shows users and roles after an entry. Otherwise, {@link authAt} returns those of a
+   * different moment.
+   */
   knowsAuthAt(index: number): boolean {
     const base = this.authBaseFor(index);
     const nextChange = this.log?.authChanges[this.firstChangeAfter(index)]?.index ?? Number.POSITIVE_INFINITY;
@@ -89,7 +95,10 @@ export class SideState {
     return firstNotBefore(at => (changes[at]?.index ?? 0) <= index, changes.length);
   }
 
-  /** Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the next call. */
+  /**
+   * Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the
+   * next call.
+   */
   authAt(index: number): UsersAndRoles | undefined {
     const base = this.authBaseFor(index);
     const changes = this.log?.authChanges ?? [];
@@ -228,7 +237,10 @@ function hasAuth({ buckets }: StoredTree): boolean {
   return authBuckets.every(name => buckets.has(name));
 }
 
-/** Records the last entry that a database includes, so that it can be combined with the log later. A restore overwrites it. */
+/**
+ * Records the last entry that a database includes, so that it can be combined with the log later. A restore overwrites
+ * it.
+ */
 function withIndex(
   meta: readonly BucketEntry[],
   index: number | undefined,
@@ -239,7 +251,9 @@ function withIndex(
   }
   const term = log?.entries.termOf(index);
   const hasTerm = meta.some(({ key }) => textFromBytes(key) === 'term');
-  const numbers = new Map([['consistent_index', index], ...(hasTerm && term ? [['term', term] as const] : [])]);
+  const numbers = new Map(
+    presentItems([['consistent_index', index], hasTerm && term ? (['term', term] as const) : undefined]),
+  );
   return [
     ...meta.filter(({ key }) => !numbers.has(textFromBytes(key) ?? '')),
     ...Array.from(numbers, ([name, number]) => ({ key: bytesFromText(name), value: bigEndian(BigInt(number)) })),

@@ -1,4 +1,7 @@
-/** Reads the sources once, and again if that shows more than their headers: corrupted pages, or a log that continues a restored snapshot. */
+/**
+ * Reads the sources once, and again if that shows more than their headers: corrupted pages, or a log that continues a
+ * restored snapshot.
+ */
 
 import { EtcdscopeError, throwUnless } from '../../base/errors';
 import { scaled } from '../jobs/withProgress';
@@ -58,7 +61,10 @@ export class SourceReader {
     return { history: (yield* scaled(this.continueRestored(history), 1, 1)) ?? history, corrupted };
   }
 
-  /** Replays the log on the snapshot from before its restore. Returns undefined if that is not needed, or does not fit a later database. */
+  /**
+   * Replays the log on the snapshot from before its restore. Returns undefined if that is not needed, or does not fit a
+   * later database.
+   */
   private *continueRestored({ compacted, anchors }: JoinedHistory): Generator<number, JoinedHistory | undefined> {
     const { log } = this;
     const [tree, second] = compacted.filter(({ kind, database }) => kind === 'current' && this.earlier?.has(database));
@@ -85,7 +91,10 @@ export class SourceReader {
     return later.length === 0 || history?.isReplayConfirmed ? history : undefined;
   }
 
-  /** No file records by how much a restore has raised the revision. But a replay without that is behind its first witness by exactly as much. */
+  /**
+   * No file records by how much a restore has raised the revision. But a replay without that is behind its first
+   * witness by exactly as much.
+   */
   private *findBump(
     { database, revision }: StoredTree,
     anchors: Origin['anchors'],

@@ -18,7 +18,10 @@ export interface StoredChange {
   readonly holders: number;
   /** See `hashOfRow`; 0 for a deletion, and if there is no log. */
   readonly hash: number;
-  /** `verified` by a digest or by an equal copy in a different file; `suspect` if there is a sign that its bytes have changed. */
+  /**
+   * `verified` by a digest or by an equal copy in a different file; `suspect` if there is a sign that its bytes have
+   * changed.
+   */
   readonly value: 'verified' | 'unchecked' | 'suspect';
 }
 
@@ -78,13 +81,17 @@ export class StoredRevisions {
     return first;
   }
 
-  /** Returns a change from all trees that have it, and moves them on. Returns undefined for one that a compaction has removed. */
+  /**
+   * Returns a change from all trees that have it, and moves them on. Returns undefined for one that a compaction has
+   * removed.
+   */
   private merge(position: TreeRow): StoredChange | undefined {
     const having = this.trees.filter(({ row }) => row && order(row, position) === 0);
     const tree = having.reduce((best, next) => (trustIn(next) > trustIn(best) ? next : best));
     const row = tree.row as TreeRow;
     let value = judgeByDigest(row, tree.database);
-    let [holders, isRemoved] = [0, false];
+    let holders = 0;
+    let isRemoved = false;
     for (const [number, other] of this.trees.entries()) {
       if (other.kind === 'stray') {
         continue;
@@ -108,7 +115,10 @@ export class StoredRevisions {
     return change;
   }
 
-  /** Returns how certain a value is after a comparison with a tree that has the same change. Records their files as related. */
+  /**
+   * Returns how certain a value is after a comparison with a tree that has the same change. Records their files as
+   * related.
+   */
   private judgeByCopy(value: StoredChange['value'], tree: StoredTree, other: StoredTree): StoredChange['value'] {
     const isSame = other === tree || this.compare(tree, other);
     if (!isOtherFile(tree, other)) {
@@ -123,9 +133,11 @@ export class StoredRevisions {
 
   /** Returns true if two trees have the same value in their current rows. */
   private compare(tree: StoredTree, otherTree: StoredTree): boolean {
-    const [one, other] = [tree.row as TreeRow, otherTree.row as TreeRow];
+    const one = tree.row as TreeRow;
+    const other = otherTree.row as TreeRow;
     const bytesOf = ({ source }: TreeRow, { start, end }: Span) => source.bytes.subarray(start, end);
-    const [value, otherValue] = [bytesOf(one, one.value), bytesOf(other, other.value)];
+    const value = bytesOf(one, one.value);
+    const otherValue = bytesOf(other, other.value);
     const isSameWrite =
       equalBytes(bytesOf(one, one.key), bytesOf(other, other.key)) &&
       one.version === other.version &&
@@ -157,7 +169,9 @@ function isOtherFile(tree: StoredTree, other: StoredTree): boolean {
   return other.database !== tree.database && tree.kind !== 'stray';
 }
 
-/** Returns true if neither a hole nor its end explains why a tree lacks a change of the revision that is being merged. */
+/**
+ * Returns true if neither a hole nor its end explains why a tree lacks a change of the revision that is being merged.
+ */
 function coversRevision(tree: StoredTree, revision: number): boolean {
   return tree.row ? !rangeWith(tree.holes, revision) : tree.hasEnded && revision <= tree.revision;
 }

@@ -48,20 +48,26 @@ const maxEntries = 2 ** 20;
 const usualPageSize = 4096;
 
 /**
- * The changes that one root of a database leads to, in order; or those that a search of all pages finds. It is read once, and its holes are
- * known as far as it was read.
+ * The changes that one root of a database leads to, in order; or those that a search of all pages finds. It is read
+ * once, and its holes are known as far as it was read.
  */
 export class StoredTree {
   /** The change that is next; undefined at the end. */
   row: TreeRow | undefined;
-  /** The revisions of which changes can be missing because of unreadable pages. The last range is endless if the end is lost. */
+  /**
+   * The revisions of which changes can be missing because of unreadable pages. The last range is endless if the end is
+   * lost.
+   */
   readonly holes: RevisionRange[] = [];
   /** The newest revision that was read. */
   revision: number;
   /** As `compactedRevision`, and the last compaction that has removed all that it should. */
   readonly compactRevision: number;
   readonly finishedCompaction: number;
-  /** The Raft index of the last entry that was applied to it; 0 if unknown, or if it is from before the cluster was restored. */
+  /**
+   * The Raft index of the last entry that was applied to it; 0 if unknown, or if it is from before the cluster was
+   * restored.
+   */
   index: number;
   readonly facts: SnapshotFacts;
   private readonly reader: PageReader;
@@ -142,7 +148,8 @@ export class StoredTree {
     const { revision, change } = this.last;
     const isNext =
       row.revision === revision ? row.change === change + 1 : row.change === 0 && row.revision <= this.revision + 1;
-    // Since its last compaction, etcd keeps every change. A copy of a file in use can lack some although each page is readable.
+    // Since its last compaction, etcd keeps every change. A copy of a file in use can lack some although each page is
+    // readable.
     row.isAfterHole = isAfterHole || (row.revision > this.compactRevision && !isNext);
     if (row.isAfterHole) {
       appendRange(this.holes, revision, row.change === 0 ? Math.max(revision, row.revision - 1) : row.revision);
@@ -165,7 +172,10 @@ export class StoredTree {
     }
   }
 
-  /** @param bounds For each page its first revision, as its branch has it, and then the last revision that all of them can have. */
+  /**
+   * @param bounds For each page its first revision, as its branch has it, and then the last revision that all of them
+   * can have.
+   */
   private *leavesBelow(
     ids: readonly number[],
     bounds: readonly number[],
@@ -177,7 +187,8 @@ export class StoredTree {
       readUpTo += at === readUpTo ? this.reader.readAhead(ids, at) : 0;
       const page = this.reader.isInFile(id) && reached.add(id) && level < maxLevels ? this.readPage(id) : undefined;
       const revisions = page && revisionsIn(page);
-      const [from, to] = [bounds[at] as number, bounds[at + 1] as number];
+      const from = bounds[at] as number;
+      const to = bounds[at + 1] as number;
       // After a lost write, the place of a page still has an earlier one, which is valid by itself.
       if (
         !page ||
@@ -189,7 +200,12 @@ export class StoredTree {
         // bbolt puts the first key directly after the last element. If it is further away, the count is too low.
         const isShort =
           page.count > 0 && readUint32(page.bytes, page.start + pageHeaderBytes + 4) !== page.count * elementBytes;
-        yield* isShort ? [page, undefined] : [page];
+        if (isShort) {
+          yield page;
+          yield undefined;
+        } else {
+          yield page;
+        }
       } else {
         yield* this.leavesBelow(childPages(page), [...revisions, to], reached, level + 1);
         readUpTo = at + 1;
@@ -213,7 +229,8 @@ export class StoredTree {
       if (isBucket || !isRevision(bytes, start, end) || !readRecord(bytes, end, valueEnd, record)) {
         return;
       }
-      const [revision, isDeleted] = [revisionAt(view, start), isDeletion(bytes, start, end)];
+      const revision = revisionAt(view, start);
+      const isDeleted = isDeletion(bytes, start, end);
       const isPut =
         record.modHigh * 2 ** 32 + record.modLow === revision &&
         record.versionLow > 0 &&
@@ -248,7 +265,8 @@ export class StoredTree {
 /** Returns the position of the first page of zeros that begins within a record. */
 function emptyPageIn({ bytes, start }: Page, pageSize: number, from: number, to: number): number | undefined {
   for (let at = from + pageSize - ((from - start) % pageSize); at < to; at += pageSize) {
-    // Some values consist of zeros. Every protobuf object of Kubernetes ends with an empty field 4, whose length can be alone in a page.
+    // Some values consist of zeros. Every protobuf object of Kubernetes ends with an empty field 4, whose length can be
+    // alone in a page.
     const isUsual = bytes[at] !== 0 || isEmpty(bytes, at - 16, at) || (at === to - 1 && bytes[at - 1] === 4 * 8 + 2);
     if (!isUsual && isEmpty(bytes, at, at + pageSize)) {
       return at;
@@ -265,7 +283,10 @@ function revisionAt(view: DataView, at: number): number {
   return view.getUint32(at) * 2 ** 32 + view.getUint32(at + 4);
 }
 
-/** Returns the revision of each element of a branch, or that of the first element of a leaf. -1 stands for one outside the page. */
+/**
+ * Returns the revision of each element of a branch, or that of the first element of a leaf. -1 stands for one outside
+ * the page.
+ */
 function revisionsIn({ bytes, view, start, end, count, isLeaf }: Page): readonly number[] {
   const revisions: number[] = [];
   for (let index = 0; index < (isLeaf ? Math.min(1, count) : count); index++) {
@@ -277,8 +298,9 @@ function revisionsIn({ bytes, view, start, end, count, isLeaf }: Page): readonly
 }
 
 /**
- * Returns the trees of a database: the current one; with `searchesAll`, also the one before it and what a search of all pages finds.
- * A tree whose root or whose bucket `meta` is lost is omitted, because its compactions are unknown. Yields the progress from 0 to 1.
+ * Returns the trees of a database: the current one; with `searchesAll`, also the one before it and what a search of all
+ * pages finds. A tree whose root or whose bucket `meta` is lost is omitted, because its compactions are unknown. Yields
+ * the progress from 0 to 1.
  * @throws EtcdscopeError `snapshot.changed`, `snapshot.unreadable`.
  */
 export function* treesOf(database: DatabaseFile, searchesAll: boolean): Generator<number, readonly StoredTree[]> {

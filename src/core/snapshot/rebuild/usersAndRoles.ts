@@ -1,8 +1,10 @@
 /**
- * Applies the changes of users and roles in a log as a server does, and judges writes by them: a log has denied writes like any other
- * (etcd-io/etcd, server/auth/store.go, server/etcdserver/apply/apply_auth.go, api/authpb/auth.proto).
+ * Applies the changes of users and roles in a log as a server does, and judges writes by them: a log has denied writes
+ * like any other (etcd-io/etcd, server/auth/store.go, server/etcdserver/apply/apply_auth.go, api/authpb/auth.proto).
  */
+
 import { bytesFromText, compareBytes, equalBytes } from '../../base/bytes';
+import { presentItems } from '../../base/collections';
 import { endOfKeyspace, nextKey } from '../../base/keyValue';
 import type { BucketEntry } from '../pages/buckets';
 import { encodeFields, SmallMessage } from '../smallMessages';
@@ -170,7 +172,10 @@ export class UsersAndRoles {
         name,
         ...permissions.map(
           ({ type, key, rangeEnd }) =>
-            [2, encodeFields([[1, type], [2, key], ...(rangeEnd.length > 0 ? [[3, rangeEnd] as const] : [])])] as const,
+            [
+              2,
+              encodeFields(presentItems([[1, type], [2, key], rangeEnd.length > 0 && ([3, rangeEnd] as const)])),
+            ] as const,
         ),
       ),
     );
@@ -188,8 +193,10 @@ export class UsersAndRoles {
   /** Returns true if the change counts as one. */
   private perform(field: number, request: SmallMessage): boolean {
     const { users, roles, isEnabled } = this;
-    const [name, second] = [nameOf(request.bytes(1)), nameOf(request.bytes(2))];
-    const [user, permissions] = [users.get(name), roles.get(name)];
+    const name = nameOf(request.bytes(1));
+    const second = nameOf(request.bytes(2));
+    const user = users.get(name);
+    const permissions = roles.get(name);
     const isProtected = isEnabled && name === 'root';
     const passwordIn = (hashed: number) => ({
       password: Buffer.from(nameOf(request.bytes(hashed)), 'base64'),
@@ -234,7 +241,8 @@ export class UsersAndRoles {
       case change.grant: {
         const granted = permissionOf(request.bytes(2));
         const isValid = granted.key.length > 0 && isBefore(granted.key, endOf(granted));
-        // etcd replaces only the first permission with this key, and adds a second one for the same range after any other.
+        // etcd replaces only the first permission with this key, and adds a second one for the same range after any
+        // other.
         const first = permissions?.find(({ key }) => equalBytes(key, granted.key));
         const changed =
           permissions &&

@@ -1,6 +1,7 @@
 /**
- * Keeps the outcomes that a replay had to assume, until a witness confirms them. A wrong one shifts all later revisions. So each later
- * write whose revision is known is a witness: from a database, or from a client that has read it and names it in a comparison.
+ * Keeps the outcomes that a replay had to assume, until a witness confirms them. A wrong one shifts all later
+ * revisions. So each later write whose revision is known is a witness: from a database, or from a client that has read
+ * it and names it in a comparison.
  */
 
 import { guardOf } from '../wal/guardedWrite';
@@ -20,11 +21,17 @@ const maxOffsets = 1000;
 
 export class Witnesses {
   private open: OpenAssumption[] = [];
-  /** The revision before the first request whose outcome depends on an open one. Two wrong ones can add up to the right revision. */
+  /**
+   * The revision before the first request whose outcome depends on an open one. Two wrong ones can add up to the right
+   * revision.
+   */
   private entangledAt = Number.POSITIVE_INFINITY;
   /** By key: a client has named a revision that the replay has not given to it, and has not succeeded since. */
   private readonly objections = new Map<number, Assumption>();
-  /** After a restore: the keys that requests have tried to write since a database agreed, with the revision that all of them expected. */
+  /**
+   * After a restore: the keys that requests have tried to write since a database agreed, with the revision that all of
+   * them expected.
+   */
   private readonly attempts = new Map<number, number | 'various'>();
 
   constructor(private readonly history: JoinedHistory) {}
@@ -40,7 +47,10 @@ export class Witnesses {
     return this.open.length + this.history.assumptions.length > 0;
   }
 
-  /** Clients that outlive a restore name revisions of the discarded history. With an assumed origin, that can also show a wrong one. */
+  /**
+   * Clients that outlive a restore name revisions of the discarded history. With an assumed origin, that can also show
+   * a wrong one.
+   */
   private get hasOutdatedClients(): boolean {
     return this.history.log?.entries.restoredAt !== undefined && !this.history.origin;
   }

@@ -35,7 +35,8 @@ const step = 256;
 const compactionMarks = ['scheduledCompactRev', 'finishedCompactRev'];
 
 /**
- * Fills an empty file that is open for reading and writing, with memory that does not grow with it. Yields the progress from 0 to 1.
+ * Fills an empty file that is open for reading and writing, with memory that does not grow with it. Yields the progress
+ * from 0 to 1.
  * @returns the SHA-256 digest at its end, in hexadecimal digits. It is computed from what is read back.
  * @throws EtcdscopeError `snapshot.notSaved`, `snapshot.unreadable`.
  */
@@ -56,7 +57,10 @@ export function* writeSnapshot(file: number, content: SnapshotContent): Generato
   return digest.toString('hex');
 }
 
-/** Does what `etcdutl snapshot restore --bump-revision --mark-compacted` does: it adds an empty record, and marks it as compacted. */
+/**
+ * Does what `etcdutl snapshot restore --bump-revision --mark-compacted` does: it adds an empty record, and marks it as
+ * compacted.
+ */
 export function raiseRevision(content: SnapshotContent, revision: bigint): SnapshotContent {
   const empty = new Uint8Array(0);
   function* records(): Generator<WrittenRecord, void> {
@@ -133,7 +137,9 @@ function* writeRecords(pages: PageWriter, { records, count }: SnapshotContent): 
       at = writeVarint(numbers, at + 1, value);
     }
   };
-  let [revision, change, written] = [0n, 0, 0];
+  let revision = 0n;
+  let change = 0;
+  let written = 0;
   for (const { key, value, modRevision, createRevision, version, lease, isDeletion } of records) {
     change = modRevision === revision ? change + 1 : 0;
     revision = modRevision;

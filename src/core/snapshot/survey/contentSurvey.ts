@@ -10,11 +10,14 @@ export interface BucketSize {
   readonly name: Uint8Array;
   readonly entries: number;
   /**
-   * The size of its pages in bytes, including overflow and nested buckets; 0 for a bucket that is stored inline in the root
-   * bucket.
+   * The size of its pages in bytes, including overflow and nested buckets; 0 for a bucket that is stored inline in the
+   * root bucket.
    */
   readonly bytes: number;
-  /** False if it has an entry that etcd does not write into a bucket of this name. `keyRecords` has more about the bucket `key`. */
+  /**
+   * False if it has an entry that etcd does not write into a bucket of this name. `keyRecords` has more about the
+   * bucket `key`.
+   */
   readonly isValid: boolean;
 }
 
@@ -23,14 +26,15 @@ const maxNested = 10_000;
 const deepestNested = 16;
 
 /**
- * The number of bytes of a key that are compared to check the order. Revisions have at most 18 bytes, and no two other keys
- * of etcd have this many in common.
+ * The number of bytes of a key that are compared to check the order. Revisions have at most 18 bytes, and no two other
+ * keys of etcd have this many in common.
  */
 const comparedBytes = 64;
 
 /**
- * Computes what `etcdutl snapshot status` of 3.6 determines by reading the whole file (etcd-io/etcd, etcdutl/snapshot): one
- * CRC-32C over the names, keys and values of all buckets, and the last revision. `countLiveKeys` counts the existing keys.
+ * Computes what `etcdutl snapshot status` of 3.6 determines by reading the whole file (etcd-io/etcd, etcdutl/snapshot):
+ * one CRC-32C over the names, keys and values of all buckets, and the last revision. `countLiveKeys` counts the
+ * existing keys.
  */
 export class ContentSurvey {
   hash = 0;

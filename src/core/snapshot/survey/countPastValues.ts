@@ -27,8 +27,8 @@ const maxRevisions = 1_000_000;
 
 /**
  * Counts the values that are not encrypted at rest, in all places of the file: in its tree, which contains replaced and
- * deleted values until a compaction, and in its free pages, which bbolt does not overwrite until it needs them (`etcdctl
- * snapshot save` copies them too).
+ * deleted values until a compaction, and in its free pages, which bbolt does not overwrite until it needs them
+ * (`etcdctl snapshot save` copies them too).
  *
  * @param size Bytes of the database in the file, excluding the digest.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.

@@ -1,7 +1,7 @@
 /**
  * The data that a server stores in the small buckets next to the keys (etcd-io/etcd, server/storage/schema). Parsed
- * leniently, because one unreadable fact must not hide the others. Contains only the names of users and roles, and no keys
- * of leases.
+ * leniently, because one unreadable fact must not hide the others. Contains only the names of users and roles, and no
+ * keys of leases.
  */
 
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
@@ -59,8 +59,8 @@ export interface SnapshotFacts {
 }
 
 /**
- * The maximum number of entries to read from each small bucket. Only leases can exceed it, and their number is available
- * from the size of the bucket.
+ * The maximum number of entries to read from each small bucket. Only leases can exceed it, and their number is
+ * available from the size of the bucket.
  */
 export const maxFacts = 10_000;
 
@@ -81,7 +81,9 @@ type Buckets = ReadonlyMap<string, readonly BucketEntry[]>;
 
 const alarmNames: Readonly<Record<string, string>> = { 0: 'NONE', 1: 'NOSPACE', 2: 'CORRUPT' };
 
-/** Returns the name of an alarm (api/etcdserverpb/rpc.proto, AlarmType), or its number if it is from a newer release. */
+/**
+ * Returns the name of an alarm (api/etcdserverpb/rpc.proto, AlarmType), or its number if it is from a newer release.
+ */
 export function alarmName(alarm: bigint): string {
   return alarmNames[String(alarm)] ?? String(alarm);
 }

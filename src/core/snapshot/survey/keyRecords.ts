@@ -1,7 +1,9 @@
 import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from '../keyIndex/storedRecord';
 import type { Page } from '../pages/boltPage';
 
-/** Checks that the records of the bucket `key` agree with their revisions, and that no change is missing between them. */
+/**
+ * Checks that the records of the bucket `key` agree with their revisions, and that no change is missing between them.
+ */
 export class KeyRecordCheck {
   private readonly record = emptyRecord();
   private isEachValid = true;

@@ -22,11 +22,12 @@ export interface LiveKeys {
 const firstRows = 512;
 const pagesToEstimateFrom = 512;
 /** Factors. The first pages may not be typical, and a table that is slightly too small must be copied. */
-const [maxExtrapolation, estimateMargin] = [1000, 1.05];
+const maxExtrapolation = 1000;
+const estimateMargin = 1.05;
 
 /**
- * Counts the existing keys in a separate pass over the `key` bucket. It takes as long as the rest of a survey, so both can run
- * in parallel. Returns 0 for a file without this bucket.
+ * Counts the existing keys in a separate pass over the `key` bucket. It takes as long as the rest of a survey, so both
+ * can run in parallel. Returns 0 for a file without this bucket.
  * @param size Bytes of the database in the file, excluding the digest.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */
@@ -101,8 +102,8 @@ export class LiveKeyCounter implements LeafVisitor {
 }
 
 /**
- * Returns the number of keys whose last row is not a deletion. Processes one directory at a time, so that the hash table of
- * its names usually stays in the processor's cache.
+ * Returns the number of keys whose last row is not a deletion. Processes one directory at a time, so that the hash
+ * table of its names usually stays in the processor's cache.
  * @param isDeletion For each row, 1 if it is a deletion.
  */
 export function countLiveRows(keys: RowKeys, isDeletion: Uint8Array): number {

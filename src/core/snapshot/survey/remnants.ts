@@ -41,7 +41,8 @@ const maxValues = 300_000;
 const maxKeyBytes = 64 * 1024 * 1024;
 
 /**
- * Finds the keys that exist only in free pages: bbolt does not overwrite the content of a page until it needs it. Reads the tree twice.
+ * Finds the keys that exist only in free pages: bbolt does not overwrite the content of a page until it needs it. Reads
+ * the tree twice.
  * @param size Bytes of the database in the file, excluding the digest.
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */

@@ -1,6 +1,6 @@
 /**
- * The formats of the records in the buckets beside the keys. A server parses them at its start, and ends if one is malformed (etcd-io/etcd,
- * server/storage/schema; api/authpb/auth.proto; server/lease/leasepb/lease.proto).
+ * The formats of the records in the buckets beside the keys. A server parses them at its start, and ends if one is
+ * malformed (etcd-io/etcd, server/storage/schema; api/authpb/auth.proto; server/lease/leasepb/lease.proto).
  */
 
 import { equalBytes, textFromBytes } from '../../base/bytes';

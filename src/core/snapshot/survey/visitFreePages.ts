@@ -33,8 +33,8 @@ export function* visitTree(walk: Walk, element: ElementVisitor): Generator<numbe
 
 /**
  * Visits former content of the `key` bucket that remains in free pages, and returns the number of pages with unreadable
- * content. Call it after all buckets were walked. Reads each page only once, regardless of its content, because the file is
- * untrusted.
+ * content. Call it after all buckets were walked. Reads each page only once, regardless of its content, because the
+ * file is untrusted.
  */
 export function* visitFreePages(walk: Walk, visit: ElementVisitor): Generator<number, number> {
   const { reader, reached } = walk;
@@ -114,8 +114,8 @@ function* visitLeaf(walk: Walk, page: Page, visit: ElementVisitor): Generator<nu
 
 /**
  * The format of the list of free pages: a count, which is in the page header or, if that contains 0xffff, in the first
- * eight bytes; then as many page IDs of eight bytes (etcd-io/bbolt, internal/freelist). If a file contains no list, every
- * unreached page is free.
+ * eight bytes; then as many page IDs of eight bytes (etcd-io/bbolt, internal/freelist). If a file contains no list,
+ * every unreached page is free.
  */
 
 const countElsewhere = 0xffff;
@@ -123,8 +123,8 @@ const idBytes = 8;
 const chunkBytes = 64 * 1024;
 
 /**
- * Counts the free pages. Also checks, like bbolt's own check, that each page is either reached or free, and only once. Call
- * it after all buckets were walked.
+ * Counts the free pages. Also checks, like bbolt's own check, that each page is either reached or free, and only once.
+ * Call it after all buckets were walked.
  */
 export function countFreePages(walk: Walk): number {
   const { reader, reached, damage } = walk;

@@ -10,8 +10,8 @@ export interface RevisionAnchor {
 }
 
 /**
- * Replays a log whose start is unknown, and corrects the revisions wherever one is proven. They can be wrong because a lease from
- * before the log expires: its keys are unknown, and so is whether there were any.
+ * Replays a log whose start is unknown, and corrects the revisions wherever one is proven. They can be wrong because a
+ * lease from before the log expires: its keys are unknown, and so is whether there were any.
  */
 export class AnchoredReplay {
   private readonly rows: RecordedRows;
@@ -155,8 +155,8 @@ export class AnchoredReplay {
 }
 
 /**
- * Returns true for writes of several keys that must be unchanged, as etcdscope makes them. Whether they are cannot be known, but clients
- * compare with what they have read.
+ * Returns true for writes of several keys that must be unchanged, as etcdscope makes them. Whether they are cannot be
+ * known, but clients compare with what they have read.
  */
 function isBatch(request: LoggedRequest): request is LoggedTransaction {
   return (

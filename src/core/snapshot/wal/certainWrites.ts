@@ -5,8 +5,9 @@ import { changesIn, type LoggedRequest, putsIn } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
 
 /**
- * Finds writes that etcd cannot have refused, and that a database lacks nevertheless. A copy of a file that etcd was writing to can have an
- * older version of a page. At the end of the database and before its last compaction, that leaves no gap between revisions.
+ * Finds writes that etcd cannot have refused, and that a database lacks nevertheless. A copy of a file that etcd was
+ * writing to can have an older version of a page. At the end of the database and before its last compaction, that
+ * leaves no gap between revisions.
  */
 export class CertainWrites {
   private readonly keys = new KeyTable(1024, 64 * 1024);

@@ -15,20 +15,23 @@ import type { KeyBytes } from './replayedKeys';
 /** The part of a database in which to look for its newest values: at least its last page. */
 const end = { from: 0.99, to: 1 };
 const maxNewest = 16;
-/** The entries before the last one that was applied to the database. Those after its newest value may have changed nothing. */
+/**
+ * The entries before the last one that was applied to the database. Those after its newest value may have changed
+ * nothing.
+ */
 const maxEntries = 10_000;
 /** Fewer writes than this can all have been refused. */
 const minWrites = 20;
 
 /**
- * How a database relates to a log: it is of the `same` cluster, or of a `foreign` one, or its newest revisions are older than it says,
- * because it was copied while etcd was writing to it.
+ * How a database relates to a log: it is of the `same` cluster, or of a `foreign` one, or its newest revisions are
+ * older than it says, because it was copied while etcd was writing to it.
  */
 export type DatabaseMatch = 'same' | 'foreign' | 'torn';
 
 /**
- * Compares a database with the entries that were applied to it last. The IDs of the members are not enough: a cluster that was created with
- * the same flags has the same ones, and so has a backup from before the cluster was restored.
+ * Compares a database with the entries that were applied to it last. The IDs of the members are not enough: a cluster
+ * that was created with the same flags has the same ones, and so has a backup from before the cluster was restored.
  */
 export function* matchDatabase(
   database: LoggedDatabase,
@@ -92,8 +95,8 @@ function* compareEnd(
 }
 
 /**
- * Compares all values of a database with those that the log writes before its last entry. Histories that have parted can have the same
- * writes at their ends.
+ * Compares all values of a database with those that the log writes before its last entry. Histories that have parted
+ * can have the same writes at their ends.
  */
 function* compareValues(
   database: LoggedDatabase,

@@ -10,8 +10,8 @@ import type { Replay } from './replay';
 const maxAttempts = 5;
 
 /**
- * Returns undefined if the file cannot be read: a `db` that was copied while etcd wrote to it can be corrupted. The log is readable
- * without it.
+ * Returns undefined if the file cannot be read: a `db` that was copied while etcd wrote to it can be corrupted. The log
+ * is readable without it.
  */
 export function* readIfPossible({ file }: JobFile): Generator<number, LoggedDatabase | undefined> {
   for (let attempts = 1; ; attempts++) {

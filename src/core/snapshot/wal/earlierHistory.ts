@@ -3,8 +3,8 @@ import { earlierRow, noSource, type RecordedRows } from './recordedRows';
 import type { Replay } from './replay';
 
 /**
- * Adds the history that was read from a log to that of a database from the same time. The database has every revision since its last
- * compaction, and before that only the last one of each key. The history has the others.
+ * Adds the history that was read from a log to that of a database from the same time. The database has every revision
+ * since its last compaction, and before that only the last one of each key. The history has the others.
  */
 export class EarlierHistory {
   private readonly rows: RecordedRows;

@@ -1,8 +1,9 @@
 import { type LoggedCompare, type LoggedRequest, type Span, spanEquals } from './loggedRequest';
 
 /**
- * Returns the compare of a request as the Kubernetes API server makes it: a transaction that writes one key if it is unchanged, and
- * nothing otherwise (k8s.io/apiserver, storage/etcd3/store.go and compact.go). Its result follows from the next one for the same key.
+ * Returns the compare of a request as the Kubernetes API server makes it: a transaction that writes one key if it is
+ * unchanged, and nothing otherwise (k8s.io/apiserver, storage/etcd3/store.go and compact.go). Its result follows from
+ * the next one for the same key.
  */
 export function guardOf(request: LoggedRequest, bytes: Uint8Array): LoggedCompare | undefined {
   if (request.kind !== 'transaction') {

@@ -18,15 +18,18 @@ export interface EntryGap {
 /** More than 200 files of 64 MB can have. */
 const maxEntries = 2 ** 28;
 
-/** The entries that a log with holes can span, and the number of its holes. The index after a hole can be any number. */
-const [maxBridged, maxHoles] = [2 ** 24, 1000];
+/**
+ * The entries that a log with holes can span, and the number of its holes. The index after a hole can be any number.
+ */
+const maxBridged = 2 ** 24;
+const maxHoles = 1000;
 
 /** The number of bytes between two yields. */
 const step = 1024 * 1024;
 
 /**
- * The positions of the entries that are in effect, without a missing one. Raft overwrites entries that were never committed: if an
- * index is logged again, all entries from there on are void.
+ * The positions of the entries that are in effect, without a missing one. Raft overwrites entries that were never
+ * committed: if an index is logged again, all entries from there on are void.
  */
 export class LoggedEntries {
   /** The Raft index of the first entry. */
@@ -40,7 +43,10 @@ export class LoggedEntries {
   clusterId = 0n;
   /** The number of files that end with a corrupted record although others follow. */
   corruptedFiles = 0;
-  /** True if the last file ends within a record, or lacks the zeros that etcd allocates in advance. Later entries can be lost then. */
+  /**
+   * True if the last file ends within a record, or lacks the zeros that etcd allocates in advance. Later entries can be
+   * lost then.
+   */
   isEndLost = false;
   /** True if the log begins with the first write to an empty keyspace. */
   isFromBeginning = true;
@@ -48,7 +54,10 @@ export class LoggedEntries {
   gaps: EntryGap[] = [];
   /** The entries between the first and the last one that are unreadable. They have no request. Only if `keepsHoles`. */
   holes: { readonly from: number; readonly to: number }[] = [];
-  /** For a member that `etcdutl snapshot restore` has made: the last entry before the first one that continues the snapshot. */
+  /**
+   * For a member that `etcdutl snapshot restore` has made: the last entry before the first one that continues the
+   * snapshot.
+   */
   restoredAt: number | undefined;
   private segment = new Uint16Array(1024);
   private start = new Uint32Array(1024);
@@ -57,7 +66,10 @@ export class LoggedEntries {
   private readonly terms: (readonly [index: number, term: number])[] = [];
   private hasRequests = false;
 
-  /** @param keepsHoles True to keep the entries before those that are unreadable. Otherwise only those after them are in effect. */
+  /**
+   * @param keepsHoles True to keep the entries before those that are unreadable. Otherwise only those after them are in
+   * effect.
+   */
   constructor(private readonly keepsHoles = false) {}
 
   get last(): number {
@@ -119,7 +131,8 @@ export class LoggedEntries {
   }
 
   /**
-   * Adds the entries that the log of another member has from before this one: committed entries with the same index are equal on all members.
+   * Adds the entries that the log of another member has from before this one: committed entries with the same index are
+   * equal on all members.
    * @param firstSegment The number of its first file among all files.
    * @returns false if that log is of a different cluster, or does not reach up to this one.
    */
@@ -129,14 +142,18 @@ export class LoggedEntries {
       return false;
     }
     const count = missing + this.count;
-    const [segment, start, end] = [new Uint16Array(count), new Uint32Array(count), new Uint32Array(count)];
+    const segment = new Uint16Array(count);
+    const start = new Uint32Array(count);
+    const end = new Uint32Array(count);
     segment.set(other.segment.subarray(0, missing).map(number => number + firstSegment));
     segment.set(this.segment.subarray(0, this.count), missing);
     start.set(other.start.subarray(0, missing));
     start.set(this.start.subarray(0, this.count), missing);
     end.set(other.end.subarray(0, missing));
     end.set(this.end.subarray(0, this.count), missing);
-    [this.segment, this.start, this.end] = [segment, start, end];
+    this.segment = segment;
+    this.start = start;
+    this.end = end;
     this.holes.unshift(
       ...other.holes.flatMap(({ from, to }) => (from < this.first ? { from, to: Math.min(to, this.first - 1) } : [])),
     );
@@ -151,18 +168,22 @@ export class LoggedEntries {
   }
 
   /**
-   * Takes the entries of its holes from the log of another member, as far as that has them and knows that they were committed.
+   * Takes the entries of its holes from the log of another member, as far as that has them and knows that they were
+   * committed.
    * @param firstSegment The number of its first file among all files.
    */
   fillFrom(other: LoggedEntries, firstSegment: number): void {
     const readable = other.readable.map(({ from, to }) => ({ from, to: Math.min(to, other.committed) }));
     for (const { from, to } of readable) {
       this.holes = this.holes.flatMap(hole => {
-        const [first, last] = [Math.max(from, hole.from), Math.min(to, hole.to)];
+        const first = Math.max(from, hole.from);
+        const last = Math.min(to, hole.to);
         for (let index = first; index <= last; index++) {
           const { segment, start, end } = other.requestAt(index);
           const at = index - this.first;
-          [this.segment[at], this.start[at], this.end[at]] = [segment + firstSegment, start, end];
+          this.segment[at] = segment + firstSegment;
+          this.start[at] = start;
+          this.end[at] = end;
         }
         if (first > last) {
           return hole;
@@ -179,8 +200,8 @@ export class LoggedEntries {
   }
 
   /**
-   * Takes over up to where the log of another member is known to be committed. Logs that have the same term at an index are equal up to it
-   * (Ongaro and Ousterhout, 5.3, "Log Matching Property").
+   * Takes over up to where the log of another member is known to be committed. Logs that have the same term at an index
+   * are equal up to it (Ongaro and Ousterhout, 5.3, "Log Matching Property").
    */
   confirmBy(other: LoggedEntries): void {
     const index = Math.min(this.last, other.committed);

@@ -42,9 +42,10 @@ export async function segmentsIn(folder: string): Promise<SegmentNames> {
 const maxFolders = 50;
 
 /**
- * Finds the log of a member: in the folder itself, in a folder `member`, or in the data directory that contains it. The data directory
- * can also be the only one in the folder.
- * @throws EtcdscopeError `file.unreadable`, also with the reason `noLog`, or `severalLogs` for the copies of several members.
+ * Finds the log of a member: in the folder itself, in a folder `member`, or in the data directory that contains it. The
+ * data directory can also be the only one in the folder.
+ * @throws EtcdscopeError `file.unreadable`, also with the reason `noLog`, or `severalLogs` for the copies of several
+ * members.
  */
 export async function findLogFolder(path: string): Promise<string> {
   const own = await logFolderOf(path);

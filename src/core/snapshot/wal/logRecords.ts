@@ -15,11 +15,13 @@ export const frameBytes = 8;
 const maxChecked = 256 * 1024;
 
 /** The tags of `walpb.Record` (server/storage/wal/walpb/record.proto). */
-const [typeTag, checksumTag, dataTag] = [1 * 8, 2 * 8, 3 * 8 + wireType.bytes];
+const typeTag = 1 * 8;
+const checksumTag = 2 * 8;
+const dataTag = 3 * 8 + wireType.bytes;
 
 /**
- * Reads the records of one file of the log in order (server/storage/wal/decoder.go). The format is the same from etcd 3.4 to
- * 3.7.
+ * Reads the records of one file of the log in order (server/storage/wal/decoder.go). The format is the same from etcd
+ * 3.4 to 3.7.
  */
 export class LogRecords {
   /** The type of the current record, and the position of its data in the file. */
@@ -66,7 +68,10 @@ export class LogRecords {
     return !this.isCut;
   }
 
-  /** Compares the checksum of the current record. Must be called for each record, because it continues from one to the next. */
+  /**
+   * Compares the checksum of the current record. Must be called for each record, because it continues from one to the
+   * next.
+   */
   isIntact(): boolean {
     if (this.type === recordType.checksum) {
       const continues = this.sum === 0 || this.sum === this.checksum;
@@ -78,8 +83,8 @@ export class LogRecords {
   }
 
   /**
-   * Moves on to the next place at which a record is followed by one that continues its checksum, and passes the first of them: nothing can
-   * check it. Returns false if there is none.
+   * Moves on to the next place at which a record is followed by one that continues its checksum, and passes the first
+   * of them: nothing can check it. Returns false if there is none.
    */
   skipCorrupted(): boolean {
     const { bytes, view } = this;
@@ -87,14 +92,17 @@ export class LogRecords {
       if (bytes[at + frameBytes] !== typeTag || view.getUint16(at + 4) !== 0) {
         continue;
       }
-      [this.position, this.isCut] = [at, false];
+      this.position = at;
+      this.isCut = false;
       if (this.next()) {
         const { position, checksum } = this;
         this.sum = checksum;
         const continues = this.next() && this.type !== recordType.checksum && this.isIntact();
         this.searchBytes -= this.dataEnd - at;
         if (continues) {
-          [this.start, this.position, this.sum] = [at, position, checksum];
+          this.start = at;
+          this.position = position;
+          this.sum = checksum;
           return true;
         }
       }
@@ -103,8 +111,8 @@ export class LogRecords {
   }
 
   /**
-   * Returns true if reading has stopped before the end of what etcd wrote: the file ends within a record, or has more than the zeros that
-   * etcd allocates in advance. A write that a crash has torn is followed by zeros.
+   * Returns true if reading has stopped before the end of what etcd wrote: the file ends within a record, or has more
+   * than the zeros that etcd allocates in advance. A write that a crash has torn is followed by zeros.
    */
   get hasUnreadRest(): boolean {
     const { bytes, position } = this;

@@ -1,4 +1,7 @@
-/** Reads a write-ahead log as etcd does when it starts (etcd-io/etcd, server/storage/wal: `ValidSnapshotEntries`, `ReadAll`, `Repair`). */
+/**
+ * Reads a write-ahead log as etcd does when it starts (etcd-io/etcd, server/storage/wal: `ValidSnapshotEntries`,
+ * `ReadAll`, `Repair`).
+ */
 import { WireReader } from '../../kubernetes/protobuf/wireReader';
 import type { JobFile } from '../pages/fileReads';
 import { frameBytes, LogRecords, recordType } from './logRecords';
@@ -17,8 +20,8 @@ export interface LogState {
   /** The committed indexes at which the member has saved its state, the newest last. */
   readonly savedIndexes: readonly number[];
   /**
-   * `corrupted`: etcd does not start. `torn`: it drops the last record, which a crash has left incomplete. `hole`: it takes zeros for the
-   * end, and drops what follows them.
+   * `corrupted`: etcd does not start. `torn`: it drops the last record, which a crash has left incomplete. `hole`: it
+   * takes zeros for the end, and drops what follows them.
    */
   readonly damage?: { readonly kind: 'corrupted' | 'torn' | 'hole'; readonly segment: number };
 }
@@ -38,7 +41,10 @@ type DamageKind = NonNullable<LogState['damage']>['kind'];
 /** What the records so far contain. Its saved indexes include those that are not committed. */
 type RecordedState = { -readonly [Name in Exclude<keyof LogState, 'damage'>]: LogState[Name] };
 
-/** Reads the files of a log, oldest first. Yields the progress from 0 to 1. @throws EtcdscopeError `snapshot.unreadable`. */
+/**
+ * Reads the files of a log, oldest first. Yields the progress from 0 to 1.
+ * @throws EtcdscopeError `snapshot.unreadable`.
+ */
 export function* readLogState(segments: readonly JobFile[]): Generator<number, LogState> {
   const state: RecordedState = {
     memberId: 0n,
@@ -74,7 +80,8 @@ function readSegment(
   isLast: boolean,
 ): DamageKind | undefined {
   const reader = new WireReader(bytes);
-  let [start, isIntact] = [0, true];
+  let start = 0;
+  let isIntact = true;
   while (records.next()) {
     isIntact = records.isIntact();
     if (!isIntact) {
@@ -96,7 +103,8 @@ function readSegment(
 function applyRecord(state: RecordedState, { type, dataStart, dataEnd }: LogRecords, reader: WireReader): void {
   if (type === recordType.entry) {
     const { index = state.lastIndex, term = state.lastTerm } = readRaftEntry(reader, dataStart, dataEnd) ?? {};
-    [state.lastIndex, state.lastTerm] = [index, term];
+    state.lastIndex = index;
+    state.lastTerm = term;
   } else if (type === recordType.hardState) {
     state.committed = readRaftNumber(reader, dataStart, dataEnd, hardStateField.commit);
   } else if (type === recordType.snapshot) {
@@ -104,7 +112,8 @@ function applyRecord(state: RecordedState, { type, dataStart, dataEnd }: LogReco
     state.savedIndexes = [...state.savedIndexes.slice(-maxSaved), index];
     // The leader sends a snapshot instead of the entries up to it.
     if (index > state.lastIndex) {
-      [state.lastIndex, state.lastTerm] = [index, readRaftNumber(reader, dataStart, dataEnd, snapshotField.term)];
+      state.lastIndex = index;
+      state.lastTerm = readRaftNumber(reader, dataStart, dataEnd, snapshotField.term);
     }
   } else if (type === recordType.metadata) {
     state.memberId = readRaftId(reader, dataStart, dataEnd, metadataField.memberId);

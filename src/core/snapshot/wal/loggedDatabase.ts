@@ -139,13 +139,14 @@ export function* visitRows(database: LoggedDatabase, visit: (row: DatabaseRow) =
 }
 
 /**
- * Checks that the database has each revision since its last compaction, as etcd keeps them. A copy of a file that etcd was writing to can
- * lack some although each of its pages is readable.
+ * Checks that the database has each revision since its last compaction, as etcd keeps them. A copy of a file that etcd
+ * was writing to can lack some although each of its pages is readable.
  * @param visit Called for each revision, as by {@link visitRows}.
  */
 export function* checkRevisions(database: LoggedDatabase, visit: (row: DatabaseRow) => void): Generator<number, void> {
   const first = database.compactRevision > 1n ? database.compactRevision : 1n;
-  let [last, count] = [first, 0n];
+  let last = first;
+  let count = 0n;
   yield* visitRows(database, row => {
     if (row.revision > last) {
       last = row.revision;

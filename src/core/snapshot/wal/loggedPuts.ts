@@ -12,8 +12,8 @@ import { RequestReader } from './requestReader';
 export interface ReadLog {
   readonly files: number;
   /**
-   * False if files are missing, empty or too many, or if a record cannot be read. Only the last file may end in the middle of a record,
-   * because etcd can have been writing to it.
+   * False if files are missing, empty or too many, or if a record cannot be read. Only the last file may end in the
+   * middle of a record, because etcd can have been writing to it.
    */
   readonly isComplete: boolean;
 }
@@ -22,8 +22,8 @@ export interface ReadLog {
 const turn = 4 * 1024 * 1024;
 
 /**
- * Calls a function for each value in the log, in order: also for those of failed transactions, because they are in the file as well.
- * The bytes are valid during the call only.
+ * Calls a function for each value in the log, in order: also for those of failed transactions, because they are in the
+ * file as well. The bytes are valid during the call only.
  * @param folder The copy of `member/wal`.
  * @throws EtcdscopeError `file.unreadable`, also with the reason `noLog` if the folder has no log; `cancelled`.
  */

@@ -11,8 +11,8 @@ const maxVoters = 100;
 const maxMemberBytes = 64 * 1024;
 
 /**
- * The voting members of a cluster, as far as the log of a member names them. A log from the beginning has every change. Others have
- * the members in the records about saved states, since etcd 3.5.
+ * The voting members of a cluster, as far as the log of a member names them. A log from the beginning has every change.
+ * Others have the members in the records about saved states, since etcd 3.5.
  */
 export class LoggedVoters {
   /** Undefined if unknown. */
@@ -24,9 +24,10 @@ export class LoggedVoters {
   readonly removed = new Set<bigint>();
 
   /**
-   * Returns true if the member that wrote the log was the only voting one for all entries after a committed one. Then each of them was
-   * committed as soon as it was in the log: a majority of one had it, and no other member can become the leader and overwrite it (Ongaro and
-   * Ousterhout, "In Search of an Understandable Consensus Algorithm", 5.3 and 5.4; etcd-io/raft, raft.go, `maybeCommit`).
+   * Returns true if the member that wrote the log was the only voting one for all entries after a committed one. Then
+   * each of them was committed as soon as it was in the log: a majority of one had it, and no other member can become
+   * the leader and overwrite it (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 5.3 and
+   * 5.4; etcd-io/raft, raft.go, `maybeCommit`).
    */
   isOnly(member: bigint, committed: number): boolean {
     return this.ids?.size === 1 && this.ids.has(member) && this.changedAt <= committed;

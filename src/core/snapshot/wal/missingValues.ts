@@ -1,6 +1,6 @@
 /**
- * Values from before a log, which only their key and revision are known of. A database can still have them: in its tree if it is older,
- * and in its free pages, which bbolt does not overwrite until it needs them.
+ * Values from before a log, which only their key and revision are known of. A database can still have them: in its tree
+ * if it is older, and in its free pages, which bbolt does not overwrite until it needs them.
  */
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
@@ -72,8 +72,9 @@ interface FoundValue {
 }
 
 /**
- * Returns the first revision at which a database has another key than the log, or undefined. If a cluster was restored, a backup from before
- * that has different writes from then on, some of them by chance to the same keys at the same revisions.
+ * Returns the first revision at which a database has another key than the log, or undefined. If a cluster was restored,
+ * a backup from before that has different writes from then on, some of them by chance to the same keys at the same
+ * revisions.
  */
 function endOfSharedHistory(
   found: ReadonlyMap<number, FoundValue>,

@@ -12,20 +12,26 @@ import { type DatedRevision, WriteAheadLog } from './writeAheadLog';
 
 /** Additional files that complete a write-ahead log. */
 export interface WriteAheadLogOptions extends Omit<JobOptions, 'isSequential'> {
-  /** Snapshots, or `db` files of members, for what was written before the log begins. The `db` file beside the log is always used. */
+  /**
+   * Snapshots, or `db` files of members, for what was written before the log begins. The `db` file beside the log is
+   * always used.
+   */
   readonly databases?: readonly string[];
   /** Logs of other members of the cluster, for what the log itself has lost. Their `db` files are used as well. */
   readonly logs?: readonly string[];
 }
 
-/** The name of a file that dates an entry: its term and its index (etcd-io/etcd, server/etcdserver/api/snap/snapshotter.go). */
+/**
+ * The name of a file that dates an entry: its term and its index (etcd-io/etcd,
+ * server/etcdserver/api/snap/snapshotter.go).
+ */
 const stateName = /^[0-9a-f]{16}-([0-9a-f]{16})\.snap$/;
 
 /**
  * Opens a copy of a member's write-ahead log and replays it.
  * @param path The data directory, its folder `member`, or the folder of the log itself.
- * @throws EtcdscopeError `file.unreadable`, also with the reason `noLog` if there is no log; `snapshot.unreadable`, `snapshot.tooLarge`,
- * `cancelled`.
+ * @throws EtcdscopeError `file.unreadable`, also with the reason `noLog` if there is no log; `snapshot.unreadable`,
+ * `snapshot.tooLarge`, `cancelled`.
  */
 export async function openWriteAheadLog(
   path: string,

@@ -13,11 +13,17 @@ export interface RaftEntry {
 /** The types of entries that etcd writes (`EntryType`). */
 export const entryType = { request: 0, memberChange: 1 } as const;
 
-const [typeTag, termTag, indexTag, dataTag] = [1 * 8, 2 * 8, 3 * 8, 4 * 8 + wireType.bytes];
+const typeTag = 1 * 8;
+const termTag = 2 * 8;
+const indexTag = 3 * 8;
+const dataTag = 4 * 8 + wireType.bytes;
 
 /** Returns undefined if the entry is malformed. */
 export function readRaftEntry(reader: WireReader, start: number, end: number): RaftEntry | undefined {
-  let [type, term, index, data] = [0, 0, 0, { start: end, end }];
+  let type = 0;
+  let term = 0;
+  let index = 0;
+  let data = { start: end, end };
   const isWhole = readFields(reader, start, end, tag => {
     if (tag === typeTag) {
       type = reader.uint32();
@@ -37,15 +43,18 @@ export function readRaftEntry(reader: WireReader, start: number, end: number): R
 }
 
 /**
- * Returns a number of a message: of `HardState` (etcd-io/raft, raftpb/raft.proto) or `walpb.Snapshot`. Returns 0 if it is absent,
- * malformed or too large to be real.
+ * Returns a number of a message: of `HardState` (etcd-io/raft, raftpb/raft.proto) or `walpb.Snapshot`. Returns 0 if it
+ * is absent, malformed or too large to be real.
  */
 export function readRaftNumber(reader: WireReader, start: number, end: number, field: number): number {
   const number = Number(readRaftId(reader, start, end, field));
   return Number.isSafeInteger(number) ? number : 0;
 }
 
-/** Returns the number of a message that uses all 64 bits, such as the ID of a member. Returns 0n if it is absent or malformed. */
+/**
+ * Returns the number of a message that uses all 64 bits, such as the ID of a member. Returns 0n if it is absent or
+ * malformed.
+ */
 export function readRaftId(reader: WireReader, start: number, end: number, field: number): bigint {
   let id = 0n;
   const isWhole = readFields(reader, start, end, tag => {

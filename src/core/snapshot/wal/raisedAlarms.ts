@@ -37,7 +37,9 @@ export class RaisedAlarms {
   }
 }
 
-/** Returns true if every release refuses a request during an alarm (server/etcdserver/apply, capped.go and corrupt.go). */
+/**
+ * Returns true if every release refuses a request during an alarm (server/etcdserver/apply, capped.go and corrupt.go).
+ */
 export function isRefusedBy(alarm: RefusingAlarm | undefined, request: LoggedRequest): boolean {
   if (alarm !== 'NOSPACE') {
     return alarm === 'CORRUPT' && request.kind !== 'alarm';

@@ -1,6 +1,6 @@
 /**
- * Applies the requests of a log as a server does (etcd-io/etcd, server/etcdserver/txn and apply, server/lease/lessor.go,
- * server/storage/mvcc). The log has the requests, but not their results and revisions.
+ * Applies the requests of a log as a server does (etcd-io/etcd, server/etcdserver/txn and apply,
+ * server/lease/lessor.go, server/storage/mvcc). The log has the requests, but not their results and revisions.
  */
 
 import { isMainThread } from 'node:worker_threads';
@@ -28,8 +28,9 @@ export interface RequestSource extends KeyBytes {
 }
 
 /**
- * The keys and the bytes of values to compare in transactions. Kubernetes compares one revision in each, but each transaction of a
- * small log can compare all keys. The main thread makes only as many comparisons as take it a fraction of a second.
+ * The keys and the bytes of values to compare in transactions. Kubernetes compares one revision in each, but each
+ * transaction of a small log can compare all keys. The main thread makes only as many comparisons as take it a fraction
+ * of a second.
  */
 export const maxCompared = isMainThread ? 2 ** 20 : 2 ** 32;
 
@@ -110,8 +111,8 @@ export class Replay {
   }
 
   /**
-   * Returns the operations of a transaction in their order. All compares, also those of nested transactions, are made before the
-   * first change.
+   * Returns the operations of a transaction in their order. All compares, also those of nested transactions, are made
+   * before the first change.
    */
   private branchOf(transaction: LoggedTransaction, source: RequestSource): readonly LoggedOperation[] {
     const hasSucceeded = transaction.compares.every(compare => this.isTrue(compare, source));

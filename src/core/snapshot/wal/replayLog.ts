@@ -40,7 +40,10 @@ export interface LogFiles {
 
 export interface ReplayedLog {
   readonly index: KeyIndexData;
-  /** For each row, the number of the file with its value: 1 for the first database, and the files of the log after the last. */
+  /**
+   * For each row, the number of the file with its value: 1 for the first database, and the files of the log after the
+   * last.
+   */
   readonly source: Uint16Array;
   /** For each row with a value in the log, its size in bytes. */
   readonly length: Uint32Array;
@@ -56,8 +59,8 @@ export interface ReplayedLog {
   /** True if the log of another member has provided earlier entries. */
   readonly isCompleted: boolean;
   /**
-   * The first revision at which no key is missing, 0n for each one: that of a database. Undefined if there is none, so that keys which did
-   * not change in the log are missing.
+   * The first revision at which no key is missing, 0n for each one: that of a database. Undefined if there is none, so
+   * that keys which did not change in the log are missing.
    */
   readonly completeSince: bigint | undefined;
   /** For each file of the log, the revision after its last entry; 0n if no entry of it was applied. */
@@ -88,8 +91,8 @@ export interface DatabaseFormat {
 
 /**
  * Applies the entries of a log to the keyspace before them, and indexes every change.
- * @throws EtcdscopeError `file.unreadable` if the log is empty; `snapshot.unreadable`, `snapshot.tooLarge`; `snapshot.changed` if etcd
- * writes to a database in the meantime.
+ * @throws EtcdscopeError `file.unreadable` if the log is empty; `snapshot.unreadable`, `snapshot.tooLarge`;
+ * `snapshot.changed` if etcd writes to a database in the meantime.
  */
 export function* replayLog(files: LogFiles): Generator<number, ReplayedLog> {
   const memory = new SegmentMemory();
@@ -203,7 +206,10 @@ export function* replayLog(files: LogFiles): Generator<number, ReplayedLog> {
   };
 }
 
-/** Reads the entries of the log. Adds what only the logs of other members have or know: earlier entries, and that the last ones were committed. */
+/**
+ * Reads the entries of the log. Adds what only the logs of other members have or know: earlier entries, and that the
+ * last ones were committed.
+ */
 function* readLogs(
   { segments, logs }: LogFiles,
   memory: SegmentMemory,
@@ -224,8 +230,8 @@ function* readLogs(
 }
 
 /**
- * Compares the newest request that two logs have in common. Clusters that were created with the same flags have the same IDs, but each
- * request has its own.
+ * Compares the newest request that two logs have in common. Clusters that were created with the same flags have the
+ * same IDs, but each request has its own.
  * @param firstOther The number of the other log's first file.
  * @returns undefined if they have none in common.
  */
@@ -242,16 +248,20 @@ export function hasSameRequest(
     index >= Math.max(entries.first, other.first);
     index--
   ) {
-    const [one, two] = [entries.requestAt(index), other.requestAt(index)];
+    const one = entries.requestAt(index);
+    const two = other.requestAt(index);
     if (one.end > one.start && two.end > two.start) {
-      const [left, right] = [read(one, 0), read(two, firstOther)];
+      const left = read(one, 0);
+      const right = read(two, firstOther);
       return left !== undefined && right !== undefined && equalBytes(left, right);
     }
   }
   return undefined;
 }
 
-/** Removes the databases that have other writes at the same revisions as the one beside the log. Returns their number. */
+/**
+ * Removes the databases that have other writes at the same revisions as the one beside the log. Returns their number.
+ */
 function* removeContradictions(
   databases: (LoggedDatabase | undefined)[],
   ownDatabase: number,
@@ -299,8 +309,8 @@ const maxRows = 2 ** 23;
 const comparedBytes = 256;
 
 /**
- * What a database has at each revision, to compare others with. In one history, this never changes; after a cluster was restored, the same
- * revisions are written anew.
+ * What a database has at each revision, to compare others with. In one history, this never changes; after a cluster was
+ * restored, the same revisions are written anew.
  */
 export class KnownRevisions {
   /** The revisions with the number of the change, ascending, and a hash of what each has written. */

@@ -48,7 +48,10 @@ export class ReplayedKeys {
     this.rows[key] = 0;
   }
 
-  /** Yields the existing keys from `start` up to, but not including, `rangeEnd` in order. They must not change in the meantime. */
+  /**
+   * Yields the existing keys from `start` up to, but not including, `rangeEnd` in order. They must not change in the
+   * meantime.
+   */
   *between(start: Uint8Array, rangeEnd: Uint8Array): Generator<number, void> {
     this.blocks ??= this.sorted();
     const { blocks } = this;

@@ -44,8 +44,8 @@ export class RequestReader {
   }
 
   /**
-   * Returns undefined for requests that change no keys, and for those of etcd's API before version 3, which 3.4 and 3.5 still log
-   * for members. They have a different format.
+   * Returns undefined for requests that change no keys, and for those of etcd's API before version 3, which 3.4 and 3.5
+   * still log for members. They have a different format.
    */
   read(start: number, end: number): LoggedRequest | undefined {
     this.operations = 0;
@@ -96,9 +96,12 @@ export class RequestReader {
   }
 
   private put(span: Span): LoggedPut {
-    let [key, value] = [emptyAt(span), emptyAt(span)];
+    let key = emptyAt(span);
+    let value = emptyAt(span);
     let lease = 0n;
-    let [keepsValue, keepsLease, returnsPrevious] = [false, false, false];
+    let keepsValue = false;
+    let keepsLease = false;
+    let returnsPrevious = false;
     this.fields(span, tag => {
       switch (tag) {
         case message(1):
@@ -138,7 +141,8 @@ export class RequestReader {
   }
 
   private keysIn(span: Span): LoggedKeys {
-    let [key, rangeEnd] = [emptyAt(span), emptyAt(span)];
+    let key = emptyAt(span);
+    let rangeEnd = emptyAt(span);
     this.fields(span, tag => {
       if (tag === message(1)) {
         key = this.span();
@@ -207,8 +211,12 @@ export class RequestReader {
   }
 
   private compare(span: Span): LoggedCompare {
-    let [key, rangeEnd, value] = [emptyAt(span), emptyAt(span), emptyAt(span)];
-    let [result, target, number] = [0, 0, 0n];
+    let key = emptyAt(span);
+    let rangeEnd = emptyAt(span);
+    let value = emptyAt(span);
+    let result = 0;
+    let target = 0;
+    let number = 0n;
     this.fields(span, tag => {
       switch (tag) {
         case varint(1):
@@ -241,7 +249,8 @@ export class RequestReader {
   }
 
   private alarm(span: Span): LoggedRequest | undefined {
-    const [raise, lower] = [1n, 2n];
+    const raise = 1n;
+    const lower = 2n;
     const action = this.numberIn(span, 1);
     const alarm = alarmName(this.numberIn(span, 3));
     const memberId = BigInt.asUintN(64, this.numberIn(span, 2));

@@ -1,6 +1,6 @@
 /**
- * Finds revisions in a log whose start is unknown. Requests do not contain the revision that they get, but a transaction of the
- * Kubernetes API server names the one of the object's last write. That proves which entry had it.
+ * Finds revisions in a log whose start is unknown. Requests do not contain the revision that they get, but a
+ * transaction of the Kubernetes API server names the one of the object's last write. That proves which entry had it.
  */
 
 import { bytesFromText } from '../../base/bytes';
@@ -46,8 +46,8 @@ interface KeyState {
 }
 
 /**
- * The number of requests without a revision at the beginning of the log up to which the revision before it is found. Only then is known
- * which of the named revisions are older.
+ * The number of requests without a revision at the beginning of the log up to which the revision before it is found.
+ * Only then is known which of the named revisions are older.
  */
 const maxUncounted = 10_000;
 
@@ -99,7 +99,10 @@ export class AnchorFinder {
     this.probableAt[place] = this.probable;
   }
 
-  /** Compares with a row of a database that ends with the last applied entry. Call {@link endDatabase} after the last row. */
+  /**
+   * Compares with a row of a database that ends with the last applied entry. Call {@link endDatabase} after the last
+   * row.
+   */
   store(source: KeyBytes, key: Span, revision: number, isDeletion: boolean): void {
     if (revision > this.lowest) {
       const state = this.stateOf(source, key);
@@ -156,8 +159,8 @@ export class AnchorFinder {
   }
 
   /**
-   * Returns the outcome of a transaction that compares one revision. The API server names the revision that it has read last, so a new
-   * one is that of the last write, and a repeated one is outdated.
+   * Returns the outcome of a transaction that compares one revision. The API server names the revision that it has read
+   * last, so a new one is that of the last write, and a repeated one is outdated.
    */
   private hasSucceeded({ key, target, number }: LoggedCompare, source: KeyBytes): boolean {
     const named = Number(number);
@@ -212,8 +215,8 @@ export class AnchorFinder {
     }
   }
   /**
-   * Returns the places of the longest series of revisions that can all be right: between two of them, there are no more revisions than
-   * requests.
+   * Returns the places of the longest series of revisions that can all be right: between two of them, there are no more
+   * revisions than requests.
    */
   private consistentPlaces(): readonly number[] {
     const { revisions, possibleAt } = this;

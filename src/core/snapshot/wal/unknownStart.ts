@@ -25,7 +25,8 @@ export function* replayUnknownStart(
 ): Generator<number, bigint> {
   let found = yield* findAnchors(requests, range, database);
   if (corrupted && found.anchors.length === 0) {
-    // Only Kubernetes names revisions in its requests. Without them, every key of the database would seem to be newer than the log.
+    // Only Kubernetes names revisions in its requests. Without them, every key of the database would seem to be newer
+    // than the log.
     const applied = { ...range, last: Math.min(range.last, corrupted.database.consistentIndex) };
     const { anchors, startRevision } = yield* findAnchors(requests, applied, corrupted.database);
     found = { ...found, anchors, startRevision };
@@ -65,8 +66,8 @@ function* findAnchors(
 }
 
 /**
- * Adds the keys from before the log: those that its transactions name, whose values may be in another file; and those that it never
- * mentions, as far as a corrupted database has them.
+ * Adds the keys from before the log: those that its transactions name, whose values may be in another file; and those
+ * that it never mentions, as far as a corrupted database has them.
  */
 function* addEarlierKeys(
   { rows, keys, leases }: Replay,

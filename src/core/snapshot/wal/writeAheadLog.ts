@@ -24,11 +24,13 @@ export interface LogReport {
   readonly from?: Date;
   readonly to?: Date;
   /**
-   * Revisions with a known time, oldest first: entries have none, but etcd finishes files. The times are wrong if the files were
-   * copied without their modification times.
+   * Revisions with a known time, oldest first: entries have none, but etcd finishes files. The times are wrong if the
+   * files were copied without their modification times.
    */
   readonly times: readonly DatedRevision[];
-  /** The number of changes after the first revision that are certain, and of those whose revisions can differ by a few. */
+  /**
+   * The number of changes after the first revision that are certain, and of those whose revisions can differ by a few.
+   */
   readonly certain: number;
   readonly likely: number;
   /** What is missing before the readable part of the log. */
@@ -41,7 +43,10 @@ export interface LogReport {
   };
 }
 
-/** The keyspace of a member at any revision that its write-ahead log reaches, and the history of each key. Use `openWriteAheadLog`. */
+/**
+ * The keyspace of a member at any revision that its write-ahead log reaches, and the history of each key. Use
+ * `openWriteAheadLog`.
+ */
 export class WriteAheadLog extends IndexedStore {
   protected readonly records: LoggedValues;
   readonly report: LogReport;
@@ -64,7 +69,8 @@ export class WriteAheadLog extends IndexedStore {
     super(path, index, release);
     this.recorded = recorded;
     this.records = new LoggedValues(index, log, files);
-    const [first, last] = [times[0], times.at(-1)];
+    const first = times[0];
+    const last = times.at(-1);
     const firstChange = index.rowsUpTo(this.compactRevision);
     const likely = this.log.isLikely.subarray(firstChange).reduce((sum, flag) => sum + flag, 0);
     this.report = {
