@@ -20,9 +20,9 @@ export interface AppliedChange {
   /** The change in the plan, if `change` is the result of its `rebase`. */
   readonly planned?: PlannedChange | undefined;
   /**
-   * `conflict`: somebody else has written the key since the plan was made. `leaseGone`: its lease has expired, and with it the key
-   * would have been deleted. `tooLarge`: the server refuses a value of this size. `unknown`: the server did not confirm it. All but
-   * `done` and `unknown` have left the key alone.
+   * `conflict`: somebody else has written the key since the plan was made. `leaseGone`: its lease has expired, and with
+   * it the key would have been deleted. `tooLarge`: the server refuses a value of this size. `unknown`: the server did
+   * not confirm it. All but `done` and `unknown` have left the key alone.
    */
   readonly outcome: 'done' | 'conflict' | 'leaseGone' | 'tooLarge' | 'unknown' | 'notReached';
   /** The revision of the write; only if it is done. */
@@ -33,7 +33,10 @@ export interface AppliedChange {
   readonly conflict?: Uint8Array;
   /** True if that key no longer exists, for example because its lease has expired. */
   readonly isGone?: boolean;
-  /** True for an object that was written without its owners, and is not known to have them since: see `applyReturning.ts`. */
+  /**
+   * True for an object that was written without its owners, and is not known to have them since: see
+   * `applyReturning.ts`.
+   */
   readonly lacksOwner?: boolean;
 }
 
@@ -50,8 +53,8 @@ export interface ChangeReport {
 type Stop = Omit<ChangeReport, 'changes'>;
 
 /**
- * The limits of one transaction: the number of comparisons (--max-txn-ops), and bytes of keys and values, with those that are compared. etcd
- * permits requests of 1.5 MiB by default (--max-request-bytes).
+ * The limits of one transaction: the number of comparisons (--max-txn-ops), and bytes of keys and values, with those
+ * that are compared. etcd permits requests of 1.5 MiB by default (--max-request-bytes).
  */
 const together: BatchLimits<PlannedChange> = {
   maxItems: 128,
@@ -60,7 +63,10 @@ const together: BatchLimits<PlannedChange> = {
     key.length + [before?.value, value, movedFrom?.value].reduce((sum, bytes) => sum + (bytes?.length ?? 0), 0),
 };
 
-/** Returns the limits of the transactions that carry out some changes. A revision and a value are compared for each key that exists. */
+/**
+ * Returns the limits of the transactions that carry out some changes. A revision and a value are compared for each key
+ * that exists.
+ */
 export function transactionLimits(changes: readonly PlannedChange[]): BatchLimits<PlannedChange> {
   return { ...together, maxItems: Math.floor(together.maxItems / countComparisons(changes)) };
 }
@@ -77,8 +83,9 @@ function countComparisons(changes: readonly PlannedChange[]): number {
 const maxAtOnce = 32;
 
 /**
- * Carries out a plan in transactions of many keys. A key that somebody else has written in the meantime is left alone, unless the
- * `rebase` of the plan accepts its new state. The others are still written. Reports for each key what has happened.
+ * Carries out a plan in transactions of many keys. A key that somebody else has written in the meantime is left alone,
+ * unless the `rebase` of the plan accepts its new state. The others are still written. Reports for each key what has
+ * happened.
  * @throws {EtcdscopeError} `store.readOnly` before anything is written. All other errors are in the report.
  */
 export async function applyChanges(
@@ -92,7 +99,8 @@ export async function applyChanges(
     return report;
   }
   const changes = [...report.changes];
-  // One at a time: the time between reading a key and writing it must be shorter than that between two writes of its controller.
+  // One at a time: the time between reading a key and writing it must be shorter than that between two writes of its
+  // controller.
   for (const [index, applied] of report.changes.entries()) {
     if (applied.outcome === 'conflict' && applied.change.before && !applied.isGone) {
       const retried = await retryConflict(store, applied, rebase, options);
@@ -187,7 +195,9 @@ async function applyOnce(
           }
           return !conflict;
         });
-        waiting.unshift(...(others.length > 0 ? [others] : []));
+        if (others.length > 0) {
+          waiting.unshift(others);
+        }
       } else {
         decide(batch, { outcome: 'done', revision });
         return await writeAgain(sharingRevisions(batch, store.etcdPrefixes), revision);
@@ -226,7 +236,10 @@ async function applyOnce(
   return report('done');
 }
 
-/** Returns how many of the next batches can be written at the same time: single objects of one resource do not depend on each other. */
+/**
+ * Returns how many of the next batches can be written at the same time: single objects of one resource do not depend on
+ * each other.
+ */
 function independentBatches(waiting: readonly (readonly PlannedChange[])[], etcdPrefixes: EtcdPrefixes): number {
   const watchedByOnly = ([change, ...others]: readonly PlannedChange[]) =>
     change && others.length === 0 ? watchedBy(change, etcdPrefixes).join('\n') : '';
@@ -241,7 +254,8 @@ function writesOf({ key, before, value, lease, movedFrom }: PlannedChange): read
 }
 
 /**
- * Splits a list into batches as `batchesOf` does, but keeps neighbors of one group together, unless they exceed a batch on their own.
+ * Splits a list into batches as `batchesOf` does, but keeps neighbors of one group together, unless they exceed a batch
+ * on their own.
  * @param groupOf Returns the group of an item. Items without one are independent.
  */
 function groupedBatches<T>(

@@ -8,8 +8,9 @@ import { isBeingDeleted } from '../kubernetes/json';
 const maxWrites = 50;
 
 /**
- * Returns the newest state of an object in which nobody had asked for its deletion yet. An object with finalizers keeps its
- * `deletionTimestamp` until it is gone: restored with it, the object and everything in its namespace would be deleted again.
+ * Returns the newest state of an object in which nobody had asked for its deletion yet. An object with finalizers keeps
+ * its `deletionTimestamp` until it is gone: restored with it, the object and everything in its namespace would be
+ * deleted again.
  *
  * @param keyValue A state of any key. Returned as it is unless it is an object that is being deleted.
  * @param revision The revision at which that state was read.

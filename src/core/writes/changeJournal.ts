@@ -1,6 +1,6 @@
 /**
- * Says which changes of many keys were interrupted: a note exists while they are written, and stays if the process is killed. It contains
- * keys and revisions, never values.
+ * Says which changes of many keys were interrupted: a note exists while they are written, and stays if the process is
+ * killed. It contains keys and revisions, never values.
  */
 import { type BatchLimits, batchesOf } from '../base/collections';
 import { isRecord } from '../base/isRecord';
@@ -119,7 +119,8 @@ export interface WrittenKeys {
 }
 
 /**
- * Returns the keys of an interrupted change that have been written or deleted since it began, by itself or by other clients.
+ * Returns the keys of an interrupted change that have been written or deleted since it began, by itself or by other
+ * clients.
  * @throws any error of the store.
  */
 export async function writtenKeys(

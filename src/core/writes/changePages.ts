@@ -1,6 +1,6 @@
 /**
- * Changes any number of keys: what was read, planned and written of a page is released before the next one, so that only two pages are in
- * memory.
+ * Changes any number of keys: what was read, planned and written of a page is released before the next one, so that
+ * only two pages are in memory.
  */
 import { equalBytes, latin1FromBytes } from '../base/bytes';
 import { batchesOf } from '../base/collections';
@@ -15,9 +15,10 @@ import { type AppliedChange, applyChanges, type ChangeReport } from './applyChan
 import { type PlannedChange, readTogether } from './changePlan';
 
 /**
- * Why a key was left as it was. `exists`: there is a key with the new name. `changed`: other clients have written it. `encrypted`: it can only
- * be decrypted under its own name. `kubernetes`: an API server could not use the object under the new name. `unnamed`: nothing
- * would be left of its name. `unreviewed`: see `CopyRewrite`. `skipped`: see `Rewrite`. The others as in `AppliedChange`.
+ * Why a key was left as it was. `exists`: there is a key with the new name. `changed`: other clients have written it.
+ * `encrypted`: it can only be decrypted under its own name. `kubernetes`: an API server could not use the object under
+ * the new name. `unnamed`: nothing would be left of its name. `unreviewed`: see `CopyRewrite`. `skipped`: see
+ * `Rewrite`. The others as in `AppliedChange`.
  */
 export type LeftReason =
   | 'exists'
@@ -72,7 +73,8 @@ export interface PageChanges {
 
 /**
  * Plans and writes page by page, in guarded transactions.
- * @throws {EtcdscopeError} `store.readOnly`, and errors of reading before anything was written. All others are in the report.
+ * @throws {EtcdscopeError} `store.readOnly`, and errors of reading before anything was written. All others are in the
+ * report.
  */
 export async function changePages(store: EtcdStore, changes: PageChanges, options: PagesOptions): Promise<PagesReport> {
   const { pages, isUnordered = false, maxRounds } = changes;

@@ -1,6 +1,6 @@
 /**
- * Changes of many keys as data: what each of them is now, and what it is to become. A plan can be shown before it is carried out, and
- * its reverse undoes it.
+ * Changes of many keys as data: what each of them is now, and what it is to become. A plan can be shown before it is
+ * carried out, and its reverse undoes it.
  */
 import { emptyBytes, equalBytes, latin1FromBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
@@ -53,7 +53,8 @@ export const readTogether: BatchLimits<DesiredKey> = {
 };
 
 /**
- * Yields each item with the current state of its key; undefined if it does not exist. Reads any number of keys, in batches.
+ * Yields each item with the current state of its key; undefined if it does not exist. Reads any number of keys, in
+ * batches.
  * @throws any error of the reader; `cancelled`.
  */
 export async function* withCurrentStates<T extends Pick<KeyValue, 'key'>>(

@@ -1,6 +1,6 @@
 /**
- * Controllers keep writing an object while a person reads a question about it. These rules decide which of their writes leave the answer
- * valid, so that the write is repeated on the newest state instead of failing.
+ * Controllers keep writing an object while a person reads a question about it. These rules decide which of their writes
+ * leave the answer valid, so that the write is repeated on the newest state instead of failing.
  */
 
 import { hasCode } from '../base/errors';
@@ -16,7 +16,10 @@ import type { Rebase } from './changePlan';
 import type { ValueCodec } from './restoration/valueCodec';
 import { maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
 
-/** A change that ends the object that a person has seen: `replaced` by one with a different uid, or marked as `deleting`. */
+/**
+ * A change that ends the object that a person has seen: `replaced` by one with a different uid, or marked as
+ * `deleting`.
+ */
 export type LifecycleChange = 'replaced' | 'deleting';
 
 /** Returns how the life of an object has changed between two of its states; undefined if it has not. */
@@ -37,7 +40,8 @@ export function isSameExceptStatus(before: JsonObject, after: JsonObject): boole
 export async function isStatusUpdate(codec: ValueCodec, shown: KeyValue, current: KeyValue): Promise<boolean> {
   const read = async ({ key, value }: KeyValue) =>
     kubernetesObject(decodeValue(key, await codec.plaintextOf(key, value)));
-  const [before, after] = [await read(shown), await read(current)];
+  const before = await read(shown);
+  const after = await read(current);
   return (
     before !== undefined && after !== undefined && shown.lease === current.lease && isSameExceptStatus(before, after)
   );
@@ -56,7 +60,8 @@ export interface ShownKeyspace {
 }
 
 /**
- * Returns true if a key existed at the revision that was shown, and at most its status has changed since. False if that is compacted.
+ * Returns true if a key existed at the revision that was shown, and at most its status has changed since. False if that
+ * is compacted.
  * @throws whatever the reader throws.
  */
 export async function isAsShown({ reader, codec, revision }: ShownKeyspace, current: KeyValue): Promise<boolean> {

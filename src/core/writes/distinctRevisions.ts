@@ -1,8 +1,9 @@
 /**
- * Kubernetes expects that each object of a resource has a revision of its own. A controller whose watch was interrupted continues after the
- * revision of the last event that it has received, so of several objects with that revision it never sees the others: a ReplicaSet without
- * Pods, until kube-controller-manager restarts (k8s.io/client-go, tools/cache/reflector.go; k8s.io/apiserver, pkg/storage/cacher). An API server
- * interrupts watches whenever many objects change at once.
+ * Kubernetes expects that each object of a resource has a revision of its own. A controller whose watch was interrupted
+ * continues after the revision of the last event that it has received, so of several objects with that revision it
+ * never sees the others: a ReplicaSet without Pods, until kube-controller-manager restarts (k8s.io/client-go,
+ * tools/cache/reflector.go; k8s.io/apiserver, pkg/storage/cacher). An API server interrupts watches whenever many
+ * objects change at once.
  */
 import { bytesFromText, startsWithBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
@@ -89,7 +90,10 @@ export function withDistinctRevisions(
   return parts;
 }
 
-/** Returns the changes of one transaction that must be written once more. Whoever has received any of its events has received the first one. */
+/**
+ * Returns the changes of one transaction that must be written once more. Whoever has received any of its events has
+ * received the first one.
+ */
 export function sharingRevisions(
   batch: readonly PlannedChange[],
   etcdPrefixes: EtcdPrefixes,

@@ -8,13 +8,16 @@ import type { UidReplacements } from './restoration/replaceUids';
 const maxStates = 20_000;
 
 /**
- * Remembers which states undoing has brought back. A key that is written again as it was has a new revision, but an earlier change of it can
- * still be undone.
+ * Remembers which states undoing has brought back. A key that is written again as it was has a new revision, but an
+ * earlier change of it can still be undone.
  */
 export class FormerStates {
   private readonly revisions = new LRUCache<string, bigint>({ max: maxStates });
   private readonly newUids = new LRUCache<string, string>({ max: maxStates });
-  /** The writes of the last Undo that were not confirmed, with the revisions that they bring back. At most those that are sent at once. */
+  /**
+   * The writes of the last Undo that were not confirmed, with the revisions that they bring back. At most those that
+   * are sent at once.
+   */
   readonly unconfirmed = new Map<AppliedChange, bigint>();
 
   /** The uids that Kubernetes objects have since they were brought back, by their former ones. */

@@ -1,6 +1,6 @@
 /**
- * Proves with the history of a cluster that it is the one that a state was read from. A cluster that the same script has set up again can
- * have the same revisions, so a key that does not exist there says nothing.
+ * Proves with the history of a cluster that it is the one that a state was read from. A cluster that the same script
+ * has set up again can have the same revisions, so a key that does not exist there says nothing.
  */
 
 import { equalBytes } from '../base/bytes';

@@ -5,7 +5,8 @@ import { walkKeys } from '../keyspace/walkKeys';
 import type { MoveRequest } from './moveKeys';
 
 /**
- * Counts the keys below one prefix that have a key of the same name below another, so that they could not be moved or copied there.
+ * Counts the keys below one prefix that have a key of the same name below another, so that they could not be moved or
+ * copied there.
  * @throws whatever the reader throws.
  */
 export async function moveConflicts(
@@ -26,9 +27,11 @@ export async function moveConflicts(
   };
   const decide = async () => {
     add(await takenNames(reader, { to, inner }, moving, options));
-    [moving, bytes] = [[], 0];
+    moving = [];
+    bytes = 0;
   };
-  let [one, other] = [await left.next(), await right.next()];
+  let one = await left.next();
+  let other = await right.next();
   while (!one.done && !other.done) {
     const order = compareBytes(one.value, other.value);
     if (order === 0 && isMoving(one.value, { to, inner })) {
@@ -40,7 +43,8 @@ export async function moveConflicts(
     } else if (order === 0) {
       add([one.value]);
     }
-    [one, other] = [order <= 0 ? await left.next() : one, order >= 0 ? await right.next() : other];
+    one = order <= 0 ? await left.next() : one;
+    other = order >= 0 ? await right.next() : other;
   }
   await Promise.all([left.return(), right.return()]);
   await decide();

@@ -43,20 +43,26 @@ export interface MoveReport extends Omit<PagesReport, 'changed'> {
   readonly moved: number;
   /** The last 10,000 keys that were moved, by their new names in hexadecimal. */
   readonly movedKeys: Pick<ReadonlyMap<string, MovedKey>, 'get'>;
-  /** The first of them. They show later whether it is the history of the same cluster, also for keys that are not remembered. */
+  /**
+   * The first of them. They show later whether it is the history of the same cluster, also for keys that are not
+   * remembered.
+   */
   readonly known: readonly KnownState[];
 }
 
 /**
- * Returns the value of a copy; undefined if it has the same one, and `unreviewed` if the key must not be copied, because the user has not seen how
- * its value would change.
+ * Returns the value of a copy; undefined if it has the same one, and `unreviewed` if the key must not be copied,
+ * because the user has not seen how its value would change.
  */
 export type CopyRewrite = (keyValue: KeyValue) => Promise<Uint8Array | 'unreviewed' | undefined>;
 
 export interface MoveOptions extends PagesOptions {
   /** Changes the values of copies. */
   readonly rewrite?: CopyRewrite;
-  /** What the user has confirmed. Keys that are new since then, or have changed in more than their status, are not moved. */
+  /**
+   * What the user has confirmed. Keys that are new since then, or have changed in more than their status, are not
+   * moved.
+   */
   readonly shown?: ShownKeyspace;
 }
 
@@ -67,9 +73,10 @@ const maxKnown = 10;
 const maxRounds = 3;
 
 /**
- * Gives keys new names, with their values and leases. Each key is created and deleted in one transaction, and only if neither name was
- * written by somebody else. Never overwrites a key. Calling it again moves what is left.
- * @throws {EtcdscopeError} `store.readOnly`, and errors of reading before anything was moved. All others are in the report.
+ * Gives keys new names, with their values and leases. Each key is created and deleted in one transaction, and only if
+ * neither name was written by somebody else. Never overwrites a key. Calling it again moves what is left.
+ * @throws {EtcdscopeError} `store.readOnly`, and errors of reading before anything was moved. All others are in the
+ * report.
  */
 export async function moveKeys(
   store: EtcdStore,
@@ -104,8 +111,8 @@ export async function moveKeys(
 }
 
 /**
- * Takes back what {@link moveKeys} did, except keys that somebody else has written since. `moved` in the report is the number of keys that
- * have their former name again, or are no longer copied.
+ * Takes back what {@link moveKeys} did, except keys that somebody else has written since. `moved` in the report is the
+ * number of keys that have their former name again, or are no longer copied.
  * @throws {EtcdscopeError} as {@link moveKeys}; `cluster.replaced` if it is not the same cluster.
  */
 export async function undoMove(
@@ -142,8 +149,8 @@ export async function undoMove(
 }
 
 /**
- * Returns true if {@link moveKeys} finishes an interrupted request when it is called again. From `a/a/` to `a/`, keys that have moved can be among
- * those to move, and would move twice.
+ * Returns true if {@link moveKeys} finishes an interrupted request when it is called again. From `a/a/` to `a/`, keys
+ * that have moved can be among those to move, and would move twice.
  */
 export function isRepeatable({ from, to, isPrefix }: MoveRequest): boolean {
   return !isPrefix || !startsWithBytes(from, to);
@@ -178,7 +185,8 @@ export function obstacleTo(
   if (provider === 'aesgcm' || provider === 'kms') {
     return 'encrypted';
   }
-  const [object, renamed] = [describeRegistryKey(key, etcdPrefixes), describeRegistryKey(newKey, etcdPrefixes)];
+  const object = describeRegistryKey(key, etcdPrefixes);
+  const renamed = describeRegistryKey(newKey, etcdPrefixes);
   const names = ({ group, resource, namespace, name }: typeof object & {}) =>
     JSON.stringify([group, resource, namespace, name]);
   // Its value contains its name, namespace and kind, and an API server expects the same in the key.

@@ -5,7 +5,10 @@ import { type ChangePlan, withoutValue } from './changePlan';
 
 export interface DeletionLimits {
   readonly maxKeys: number;
-  /** The maximum size of all values together. Beyond it, the plan has none of them, and only history can undo the deletion. */
+  /**
+   * The maximum size of all values together. Beyond it, the plan has none of them, and only history can undo the
+   * deletion.
+   */
   readonly maxValueBytes: number;
 }
 

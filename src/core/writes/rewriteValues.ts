@@ -19,8 +19,8 @@ import { settleChanges } from './settleChanges';
 import type { UndoOptions, UndoResult } from './undo';
 
 /**
- * Returns the new value of a key; undefined if it keeps its value, and `skipped` if finding it out takes too long. Otherwise always the same one for
- * the same value.
+ * Returns the new value of a key; undefined if it keeps its value, and `skipped` if finding it out takes too long.
+ * Otherwise always the same one for the same value.
  */
 export type Rewrite = (keyValue: KeyValue) => Promise<Uint8Array | 'skipped' | undefined>;
 
@@ -29,7 +29,10 @@ export interface RewriteRequest {
   readonly keys: readonly Pick<KeyValue, 'key' | 'modRevision'>[];
   /** The number of all keys. */
   readonly count: number;
-  /** The prefix below which all keys are, if they are to be found by reading it. Required if there are more than {@link keys}. */
+  /**
+   * The prefix below which all keys are, if they are to be found by reading it. Required if there are more than
+   * {@link keys}.
+   */
   readonly prefix?: Uint8Array;
   /** The revision at which the values were read. What other clients have written since is left alone. */
   readonly revision: bigint;
@@ -51,7 +54,8 @@ export interface RewriteOptions extends PagesOptions {
 const maxKnown = 10;
 
 /**
- * Changes the values of any number of keys. Reads them again, and writes each on the condition that it is as it was read. Leases stay.
+ * Changes the values of any number of keys. Reads them again, and writes each on the condition that it is as it was
+ * read. Leases stay.
  * @param reader reads the keys that the user can read.
  * @throws {EtcdscopeError} as {@link changePages} does.
  */
@@ -91,8 +95,10 @@ export async function rewriteValues(
 }
 
 /**
- * Takes back what {@link rewriteValues} did, with the former values from history. Keys that somebody else has written since are left alone.
- * @throws {EtcdscopeError} `revision.compacted` if the former values are no longer stored; `cluster.replaced` if it is not the same cluster.
+ * Takes back what {@link rewriteValues} did, with the former values from history. Keys that somebody else has written
+ * since are left alone.
+ * @throws {EtcdscopeError} `revision.compacted` if the former values are no longer stored; `cluster.replaced` if it is
+ * not the same cluster.
  */
 export async function undoRewrite(
   { reader, store }: { readonly reader: KeyspaceReader; readonly store: EtcdStore },

@@ -5,8 +5,8 @@ import type { AppliedChange } from './applyChanges';
 import { withCurrentStates } from './changePlan';
 
 /**
- * Decides changes whose outcome was unknown, because the cluster did not respond in time. A key that is now as planned counts as written. All
- * others are returned as they are: nothing is left of them that could be undone.
+ * Decides changes whose outcome was unknown, because the cluster did not respond in time. A key that is now as planned
+ * counts as written. All others are returned as they are: nothing is left of them that could be undone.
  */
 export async function settleChanges(
   reader: KeyspaceReader,

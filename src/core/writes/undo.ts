@@ -21,8 +21,9 @@ import { isSpared, type SparedKeys } from './sparedKeys';
 import { undoingFields } from './undoFields';
 
 /**
- * Returns the plan that takes back what was done, except for keys whose former value was not kept. It overwrites nothing that somebody else has
- * written since. A deleted key that was created and deleted again in the meantime counts as deleted.
+ * Returns the plan that takes back what was done, except for keys whose former value was not kept. It overwrites
+ * nothing that somebody else has written since. A deleted key that was created and deleted again in the meantime counts
+ * as deleted.
  */
 export function undoOf({ changes }: Pick<ChangeReport, 'changes'>): ChangePlan {
   return { unchanged: 0, changes: changes.flatMap(reversed) };
@@ -58,7 +59,10 @@ export interface UndoResult {
   readonly firstConflict?: Uint8Array;
   /** How many of them no longer exist, for example because their leases have expired. */
   readonly gone?: number;
-  /** Keys that could not be restored for a different reason, such as an expired lease. After an early end, there can be more. */
+  /**
+   * Keys that could not be restored for a different reason, such as an expired lease. After an early end, there can be
+   * more.
+   */
   readonly failed: number;
   /** Keys that may have been restored: the server did not confirm it. */
   readonly unknown: number;
@@ -85,7 +89,8 @@ export interface UndoOptions extends CallOptions {
 
 /**
  * Takes back changes that were applied, also if their outcome was unknown then.
- * @throws {EtcdscopeError} `cluster.replaced` if the history of the cluster does not have the keys that were deleted: nothing was written.
+ * @throws {EtcdscopeError} `cluster.replaced` if the history of the cluster does not have the keys that were deleted:
+ * nothing was written.
  */
 export async function undoChanges(
   store: EtcdStore,
@@ -193,11 +198,12 @@ export interface UndoDeletionOptions extends UndoOptions {
 }
 
 /**
- * Brings back the keys below a prefix that were deleted together, with their values and leases, from the revision before. Keys that
- * exist again are left alone.
+ * Brings back the keys below a prefix that were deleted together, with their values and leases, from the revision
+ * before. Keys that exist again are left alone.
  * @param revision that of the deletion.
- * @throws {EtcdscopeError} `revision.compacted` if their values are no longer stored; `cluster.replaced` if the history of the cluster does
- * not have the known states. Errors of writing, and all others after the first key was restored, are in the result.
+ * @throws {EtcdscopeError} `revision.compacted` if their values are no longer stored; `cluster.replaced` if the history
+ * of the cluster does not have the known states. Errors of writing, and all others after the first key was restored,
+ * are in the result.
  */
 export async function undoDeletion(
   store: EtcdStore,
@@ -335,7 +341,9 @@ function sumOf(one: UndoResult, other: UndoResult): UndoResult {
 
 function resultOf({ changes, reason, outcome: end }: ChangeReport): UndoResult {
   const count = (wanted: AppliedChange['outcome']) => changes.filter(({ outcome }) => outcome === wanted).length;
-  const [restored, conflicts, unknown] = [count('done'), count('conflict'), count('unknown')];
+  const restored = count('done');
+  const conflicts = count('conflict');
+  const unknown = count('unknown');
   const first = changes.find(({ outcome }) => outcome === 'conflict')?.change.key;
   const withoutOwner = changes.flatMap(({ change, lacksOwner }) => (lacksOwner ? [change.key] : []));
   return {

@@ -12,8 +12,8 @@ import { findLifecycleChange, ignoringStatus, kubernetesObject } from './concurr
 import { changedValue, type ValueCodec } from './restoration/valueCodec';
 
 /**
- * Returns the rule by which Undo treats objects that others have written since: it takes back its own fields, and keeps all other changes.
- * An object that was created is deleted only if at most its status has changed.
+ * Returns the rule by which Undo treats objects that others have written since: it takes back its own fields, and keeps
+ * all other changes. An object that was created is deleted only if at most its status has changed.
  */
 export function undoingFields(codec: ValueCodec): Rebase {
   return async (change, current) => {
@@ -34,7 +34,9 @@ export function undoingFields(codec: ValueCodec): Rebase {
   };
 }
 
-/** Returns the current value without the changes from `former` to `written`; undefined if other changes contradict that. */
+/**
+ * Returns the current value without the changes from `former` to `written`; undefined if other changes contradict that.
+ */
 async function revertFields(
   written: DecodedValue,
   former: DecodedValue,
@@ -56,7 +58,10 @@ async function revertFields(
   );
 }
 
-/** Excludes from an Undo what must not go back: managers, the generation, and a status that a controller has written since. */
+/**
+ * Excludes from an Undo what must not go back: managers, the generation, and a status that a controller has written
+ * since.
+ */
 function keepRecords(wanted: JsonObject, base: JsonObject, theirs: JsonObject): JsonObject {
   const paths = [
     ['metadata', 'managedFields'],

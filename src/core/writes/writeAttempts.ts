@@ -8,7 +8,9 @@ export const maxWriteAttempts = 20;
 /** Milliseconds. */
 const maxPause = 200;
 
-/** Waits for a random time, so that attempts do not keep the rhythm of a controller. The first conflict needs no pause. */
+/**
+ * Waits for a random time, so that attempts do not keep the rhythm of a controller. The first conflict needs no pause.
+ */
 export async function pauseAfterConflict(attempt: number): Promise<void> {
   if (attempt > 1) {
     await sleep(Math.random() * maxPause);

@@ -8,9 +8,11 @@ import { registryOfKey } from '../../kubernetes/registryPath';
 const maxPrefixes = 16;
 
 /**
- * Returns true if an API server runs that reads one of these keys. Each one renews a key below `masterleases`, whose lease ends after 15
- * seconds (k8s.io/kubernetes, pkg/controlplane/reconcilers/lease.go, and pkg/controlplane/instance.go, DefaultEndpointReconcilerTTL).
- * @param mark The Lease objects also exist with `--endpoint-reconciler-type=none`, but remain after the last API server has stopped.
+ * Returns true if an API server runs that reads one of these keys. Each one renews a key below `masterleases`, whose
+ * lease ends after 15 seconds (k8s.io/kubernetes, pkg/controlplane/reconcilers/lease.go, and
+ * pkg/controlplane/instance.go, DefaultEndpointReconcilerTTL).
+ * @param mark The Lease objects also exist with `--endpoint-reconciler-type=none`, but remain after the last API server
+ * has stopped.
  * @returns false also if the user may not read those keys.
  * @throws {EtcdscopeError} whatever else the reader throws.
  */
@@ -39,7 +41,10 @@ export async function hasApiServer(
   }
 }
 
-/** Returns true if an API server reads one of these keys, or has done so and can start again. @throws as {@link hasApiServer}. */
+/**
+ * Returns true if an API server reads one of these keys, or has done so and can start again.
+ * @throws as {@link hasApiServer}.
+ */
 export async function isReadByApiServer(
   target: KeyspaceReader,
   keys: readonly Pick<KeyValue, 'key'>[],

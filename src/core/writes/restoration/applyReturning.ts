@@ -1,7 +1,8 @@
 /**
- * Writes objects that return, also if an owner has more of them than one transaction can write. Written before their owner, they would be
- * deleted by the garbage collector; written after it, its controller would create new ones at once: claims with empty volumes, Secrets with
- * new passwords. So those that do not fit are written without their owners first. The report says which of them have stayed so.
+ * Writes objects that return, also if an owner has more of them than one transaction can write. Written before their
+ * owner, they would be deleted by the garbage collector; written after it, its controller would create new ones at
+ * once: claims with empty volumes, Secrets with new passwords. So those that do not fit are written without their
+ * owners first. The report says which of them have stayed so.
  */
 import { batchesOf, runsOf } from '../../base/collections';
 import type { EtcdStore } from '../../etcd';

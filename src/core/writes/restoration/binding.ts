@@ -22,8 +22,8 @@ export type Binding = ClaimBinding | VolumeBinding;
 
 /**
  * With the first annotation, a claim without its volume is "Lost", and no controller binds it again (k8s.io/kubernetes,
- * pkg/controller/volume/persistentvolume, syncBoundClaim). With the last one, Pods only start on the node that was chosen for the former
- * volume (pkg/scheduler/framework/plugins/volumebinding).
+ * pkg/controller/volume/persistentvolume, syncBoundClaim). With the last one, Pods only start on the node that was
+ * chosen for the former volume (pkg/scheduler/framework/plugins/volumebinding).
  */
 const bindingAnnotations = [
   'pv.kubernetes.io/bind-completed',
@@ -32,8 +32,8 @@ const bindingAnnotations = [
 ];
 
 /**
- * Returns the stored value of a claim or a volume with a different binding, which the controller of Kubernetes completes. All other bytes
- * stay.
+ * Returns the stored value of a claim or a volume with a different binding, which the controller of Kubernetes
+ * completes. All other bytes stay.
  * @param value The plaintext.
  * @throws {EditError} if the value is not a readable object.
  */

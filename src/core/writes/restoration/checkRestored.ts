@@ -1,6 +1,6 @@
 /**
- * Checks restored Kubernetes objects: seconds after they were written, controllers can delete them again, or replace them with new ones. Normal
- * updates, such as those of a status, are no findings.
+ * Checks restored Kubernetes objects: seconds after they were written, controllers can delete them again, or replace
+ * them with new ones. Normal updates, such as those of a status, are no findings.
  */
 
 import { emptyBytes } from '../../base/bytes';
@@ -35,9 +35,9 @@ export interface RestoredKey {
 }
 
 /**
- * `deleted`; `replaced`: deleted and created again, so that it is a new object; `terminating`: its deletion was requested, and waits for
- * finalizers. Of a volume claim, `lostVolume`: its volume does not exist or belongs to a different claim; `otherVolume`: it is not bound to
- * the volume with its data.
+ * `deleted`; `replaced`: deleted and created again, so that it is a new object; `terminating`: its deletion was
+ * requested, and waits for finalizers. Of a volume claim, `lostVolume`: its volume does not exist or belongs to a
+ * different claim; `otherVolume`: it is not bound to the volume with its data.
  */
 export type RestoredProblem = 'deleted' | 'replaced' | 'terminating' | 'lostVolume' | 'otherVolume';
 
@@ -250,8 +250,9 @@ async function explained(
 }
 
 /**
- * Returns the last revision at which each deleted key existed. It may exist again. Each costs a few small reads: a watch would have to read all
- * revisions of the store. If that revision was compacted, the result is one that cannot be read.
+ * Returns the last revision at which each deleted key existed. It may exist again. Each costs a few small reads: a
+ * watch would have to read all revisions of the store. If that revision was compacted, the result is one that cannot be
+ * read.
  * @throws {EtcdscopeError} whatever the reader throws.
  */
 async function lastRevisions(

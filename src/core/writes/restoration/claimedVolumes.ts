@@ -1,7 +1,7 @@
 /**
- * Finds out whether PersistentVolumeClaims that return get their volumes back. What exists stays bound as it is: otherwise a claim, and the
- * Pods that use it, would lose their volume. The rules are those of Kubernetes' volume controller
- * (k8s.io/kubernetes, pkg/controller/volume/persistentvolume, syncClaim and syncVolume).
+ * Finds out whether PersistentVolumeClaims that return get their volumes back. What exists stays bound as it is:
+ * otherwise a claim, and the Pods that use it, would lose their volume. The rules are those of Kubernetes' volume
+ * controller (k8s.io/kubernetes, pkg/controller/volume/persistentvolume, syncClaim and syncVolume).
  */
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../base/bytes';
@@ -134,7 +134,9 @@ export async function findVolumes(
       unknown.push(key);
     } else if (judgement) {
       const { binding, ...rest } = judgement;
-      found.push(...(facts.volume === undefined ? [] : [{ key, volume: facts.volume, ...rest }]));
+      if (facts.volume !== undefined) {
+        found.push({ key, volume: facts.volume, ...rest });
+      }
       if (binding) {
         bindings.set(keyText(key), binding);
       }

@@ -1,6 +1,8 @@
 /** Adapts objects from elsewhere, such as a file or a different cluster, to the cluster that they are written to. */
+
 import { randomUUID } from 'node:crypto';
 import { equalBytes } from '../../base/bytes';
+import { presentItems } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import { corruptedAt, decodeValue, isEditError, isJsonObject, renderJson } from '../../kubernetes';
 import { placeOfKey } from '../../kubernetes/encode/checkIdentity';
@@ -16,15 +18,15 @@ import { changedValue, type ValueCodec } from './valueCodec';
 export interface IdentityOptions {
   readonly codec: ValueCodec;
   /**
-   * True if an API server runs. Then an object that is overwritten keeps its uid, which all values follow: with a different one, the garbage
-   * collector would delete whatever it owns.
+   * True if an API server runs. Then an object that is overwritten keeps its uid, which all values follow: with a
+   * different one, the garbage collector would delete whatever it owns.
    */
   readonly keepsUids: boolean;
 }
 
 /**
- * Returns changes whose objects have uids. Without one, the API server answers NotFound to every PATCH, and controllers cannot own anything in
- * the name of the object. Omits changes that change nothing then.
+ * Returns changes whose objects have uids. Without one, the API server answers NotFound to every PATCH, and controllers
+ * cannot own anything in the name of the object. Omits changes that change nothing then.
  */
 export async function withIdentities(
   changes: readonly PlannedChange[],
@@ -92,10 +94,10 @@ async function withUid(
     ? { uid, ...(creationTimestamp && { creationTimestamp }) }
     : { uid: creation.uid, creationTimestamp: metadata.creationTimestamp || creation.time };
   const identified = { ...decoded.object, metadata: { ...metadata, ...identity } };
-  const attempts = [
-    ...(uid ? [] : [() => encodeNewInThread(key, renderJson(decoded), 'json', etcdPrefixes, creation)]),
+  const attempts = presentItems([
+    !uid && (() => encodeNewInThread(key, renderJson(decoded), 'json', etcdPrefixes, creation)),
     () => encodeEditInThread(decoded, renderJson({ ...decoded, object: identified }), 'json'),
-  ];
+  ]);
   for (const attempt of attempts) {
     try {
       return await attempt();

@@ -21,10 +21,11 @@ export interface CheckOptions extends CallOptions {
 }
 
 /**
- * `namespace`: its namespace is being deleted. `definition`: so is the definition of a custom resource. `ownerMissing`: none of its owners exists. `ownerRemembered`: its owner was restored with the
- * uid that was deleted before, which the garbage collector remembers. `finishedJob`: its time to live after it finished is over, or its CronJob has newer ones.
- * `requested`: a client requested the deletion from the API server. `client`: a controller or any other client. `unknown`: the history
- * cannot be read.
+ * `namespace`: its namespace is being deleted. `definition`: so is the definition of a custom resource. `ownerMissing`:
+ * none of its owners exists. `ownerRemembered`: its owner was restored with the uid that was deleted before, which the
+ * garbage collector remembers. `finishedJob`: its time to live after it finished is over, or its CronJob has newer
+ * ones. `requested`: a client requested the deletion from the API server. `client`: a controller or any other client.
+ * `unknown`: the history cannot be read.
  */
 export type LossCause =
   | 'namespace'
@@ -82,7 +83,8 @@ export async function lossCauses(
       }
     }
   } catch (error) {
-    // The user may not be permitted to read the namespace or the owners. That the objects are gone is certain without them.
+    // The user may not be permitted to read the namespace or the owners. That the objects are gone is certain without
+    // them.
     throwIfUnexpected(error, 'cancelled', 'cluster.replaced');
   }
   return new Map([...explanations].map(([name, explanation]) => [name, findRoot(explanation, explanations)]));
@@ -162,8 +164,8 @@ function causeByOwners(
 }
 
 /**
- * Returns true for a Job that has finished, and is not kept after that (k8s.io/kubernetes, pkg/controller/ttlafterfinished; pkg/controller/cronjob,
- * cleanupFinishedJobs).
+ * Returns true for a Job that has finished, and is not kept after that (k8s.io/kubernetes,
+ * pkg/controller/ttlafterfinished; pkg/controller/cronjob, cleanupFinishedJobs).
  */
 function hasExpired({ object, owners }: PastObject): boolean {
   const { kind, spec } = objectAt(object);

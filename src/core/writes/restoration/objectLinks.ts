@@ -21,7 +21,10 @@ export interface ObjectLinks {
   readonly owners: readonly OwnerLink[];
   /** True if the object has more owners than these. One of the others can exist. */
   readonly hasMoreOwners?: boolean;
-  /** True if the value was encrypted. Such an object keeps its uid, so that it is only encrypted again if its owners have new ones. */
+  /**
+   * True if the value was encrypted. Such an object keeps its uid, so that it is only encrypted again if its owners
+   * have new ones.
+   */
   readonly isEncrypted?: boolean;
   /** True if the value is encrypted, and could not be decrypted, so that its owners are unknown. */
   readonly isUnreadable?: boolean;
@@ -34,9 +37,15 @@ export interface ObjectLinks {
 /** Maximum number of owners of one object to look for. Objects have one, rarely two. */
 const maxOwners = 32;
 
-/** By which the controllers of Endpoints and EndpointSlices recognize theirs (k8s.io/api, discovery/v1, well_known_labels.go). */
+/**
+ * By which the controllers of Endpoints and EndpointSlices recognize theirs (k8s.io/api, discovery/v1,
+ * well_known_labels.go).
+ */
 const managerLabels = ['endpoints.kubernetes.io/managed-by', 'endpointslice.kubernetes.io/managed-by'];
-/** Set on Endpoints of Services with a selector, also by versions without the label (k8s.io/api, core/v1, annotation_key_constants.go). */
+/**
+ * Set on Endpoints of Services with a selector, also by versions without the label (k8s.io/api, core/v1,
+ * annotation_key_constants.go).
+ */
 const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 /** Reads the links of an object from its stored value. */

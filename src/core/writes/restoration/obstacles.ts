@@ -16,15 +16,17 @@ export interface Obstacles extends ClaimedVolumes {
   /** Volumes that no claim uses: Kubernetes deletes them, with their data, as soon as they return. */
   readonly reclaimed: readonly Uint8Array[];
   /**
-   * Objects that could not be decrypted, among custom resources that return with new uids. Kubernetes deletes those that such a resource owns,
-   * and its operator creates new ones: with new passwords.
+   * Objects that could not be decrypted, among custom resources that return with new uids. Kubernetes deletes those
+   * that such a resource owns, and its operator creates new ones: with new passwords.
    */
   readonly ownersUnknown: readonly Uint8Array[];
   /** Addresses of Services and Ingresses that others have now. */
   readonly conflicts: readonly AddressConflict[];
   /** The keys of the namespaces and definitions that returning objects require, and that neither exist nor return. */
   readonly required: readonly Uint8Array[];
-  /** Jobs that were not finished, and run again. Those of a CronJob are included: they do so regardless of its schedule. */
+  /**
+   * Jobs that were not finished, and run again. Those of a CronJob are included: they do so regardless of its schedule.
+   */
   readonly jobs: readonly Uint8Array[];
   /** CronJobs that are not suspended. They start at once if they have missed a run. */
   readonly cronJobs: readonly Uint8Array[];

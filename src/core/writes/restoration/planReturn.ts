@@ -1,8 +1,8 @@
 /**
- * Decides how deleted Kubernetes objects return so that they stay. The garbage collector remembers the uids of deleted owners until
- * kube-controller-manager restarts, and deletes whatever names one of them as its only owner (k8s.io/kubernetes,
- * pkg/controller/garbagecollector, absentOwnerCache). Other controllers create what they miss within milliseconds: a StatefulSet without
- * its claims gets new, empty volumes.
+ * Decides how deleted Kubernetes objects return so that they stay. The garbage collector remembers the uids of deleted
+ * owners until kube-controller-manager restarts, and deletes whatever names one of them as its only owner
+ * (k8s.io/kubernetes, pkg/controller/garbagecollector, absentOwnerCache). Other controllers create what they miss
+ * within milliseconds: a StatefulSet without its claims gets new, empty volumes.
  */
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../base/bytes';
@@ -28,29 +28,43 @@ export interface ReturningKey {
 export interface ReturnPlan<T> {
   /** The uids to write, by the former ones. */
   readonly uids: ReadonlyMap<string, string>;
-  /** In the order in which they must be written. The keys of one part belong into one transaction, as far as it has room for them. */
+  /**
+   * In the order in which they must be written. The keys of one part belong into one transaction, as far as it has room
+   * for them.
+   */
   readonly parts: readonly (readonly T[])[];
   /** Not to be written: their controllers create them again, such as the Pods of a Deployment. */
   readonly recreated: readonly T[];
-  /** Not to be written: none of their owners exists, or their namespace is being deleted, so that Kubernetes would delete them again. */
+  /**
+   * Not to be written: none of their owners exists, or their namespace is being deleted, so that Kubernetes would
+   * delete them again.
+   */
   readonly ownerless: readonly T[];
   /** True if a namespace of the keys is being deleted, and does not return itself. */
   readonly hasEndingNamespace: boolean;
 }
 
-/** Whose uid others name that do not return with them: a volume that of its claim, a signed token that of its service account. */
+/**
+ * Whose uid others name that do not return with them: a volume that of its claim, a signed token that of its service
+ * account.
+ */
 const keepTheirUid: ReadonlySet<string> = new Set(['persistentvolumeclaims', 'serviceaccounts']);
 
 /** Whose objects come and go with their controller. */
 const replaceable: ReadonlySet<string> = new Set(['pods', 'endpointslices']);
 
-/** Which a controller deletes when there are too many. If it still exists, it has deleted these, or creates them again. */
+/**
+ * Which a controller deletes when there are too many. If it still exists, it has deleted these, or creates them again.
+ */
 const limited: ReadonlySet<string> = new Set(['jobs', 'replicasets', 'controllerrevisions']);
 
 /** Written by kube-controller-manager into every namespace (its root-ca-cert-publisher). */
 export const publishedNames: ReadonlySet<string> = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
 
-/** By resource, the directory of the objects that its controller creates, with names that begin with that of their owner. */
+/**
+ * By resource, the directory of the objects that its controller creates, with names that begin with that of their
+ * owner.
+ */
 const dependents: ReadonlyMap<string, string> = new Map([
   ['deployments', 'replicasets'],
   ['replicasets', 'pods'],
@@ -71,7 +85,8 @@ interface Item<T> {
 }
 
 /**
- * Plans the return of keys with their former values. Keys that are no objects of an API server come first, in the given order.
+ * Plans the return of keys with their former values. Keys that are no objects of an API server come first, in the given
+ * order.
  * @param target The cluster that they return to, as it is now.
  * @throws {EtcdscopeError} whatever the reader throws.
  */
@@ -234,7 +249,9 @@ export function keysOfOwner({ apiVersion, kind, name }: OwnerLink, { prefix, des
   return { keys: paths.map(path => bytesFromText(`${prefix}/${path}`)), isGuess };
 }
 
-/** Returns the uids that returning objects get: that of the object they overwrite, or a new one that nobody has deleted. */
+/**
+ * Returns the uids that returning objects get: that of the object they overwrite, or a new one that nobody has deleted.
+ */
 async function newUids<T extends ReturningKey>(
   target: KeyspaceReader,
   items: readonly Item<T>[],
@@ -268,8 +285,8 @@ async function newUids<T extends ReturningKey>(
 }
 
 /**
- * Returns the former uids that existing objects still name as their owner. That is so if no controller has run since the deletion. With a new
- * uid, the running Pods of a Deployment would be replaced.
+ * Returns the former uids that existing objects still name as their owner. That is so if no controller has run since
+ * the deletion. With a new uid, the running Pods of a Deployment would be replaced.
  */
 async function uidsWithDependents<T extends ReturningKey>(
   target: KeyspaceReader,
@@ -314,9 +331,10 @@ async function readLinks(
 }
 
 /**
- * The order of parts. Whatever a workload uses must exist before its controller acts. Volumes are last: Kubernetes deletes one whose claim
- * does not exist, with its data if that is its reclaim policy (pkg/controller/volume/persistentvolume, syncVolume). A claim waits for its volume.
- * A quota counts what exists when it returns; what is written to etcd later is missing for up to five minutes (pkg/controller/resourcequota). An
+ * The order of parts. Whatever a workload uses must exist before its controller acts. Volumes are last: Kubernetes
+ * deletes one whose claim does not exist, with its data if that is its reclaim policy
+ * (pkg/controller/volume/persistentvolume, syncVolume). A claim waits for its volume. A quota counts what exists when
+ * it returns; what is written to etcd later is missing for up to five minutes (pkg/controller/resourcequota). An
  * autoscaler reports an error if its workload does not exist.
  */
 const stages = [
@@ -365,7 +383,10 @@ function stageOf<T extends ReturningKey>({ given, place }: Item<T>): Stage {
   }
 }
 
-/** Puts objects together with their owners, and the account `default` with its namespace, in which it would be created at once. */
+/**
+ * Puts objects together with their owners, and the account `default` with its namespace, in which it would be created
+ * at once.
+ */
 function partsOf<T extends ReturningKey>(
   items: readonly Item<T>[],
   ofUid: ReadonlyMap<string, Item<T>>,

@@ -31,8 +31,8 @@ export async function factsIn<Facts>(
 }
 
 /**
- * Adds to each key what its object says at its revision. Omits keys that no longer have a value. A state that was kept is not read again,
- * because its revision can be compacted in the meantime.
+ * Adds to each key what its object says at its revision. Omits keys that no longer have a value. A state that was kept
+ * is not read again, because its revision can be compacted in the meantime.
  */
 export async function formerFacts<T extends PastKey & { readonly state?: KeyValue }, Facts>(
   source: ObjectSource,

@@ -14,8 +14,9 @@ export function uidsIn(value: Uint8Array): ReadonlyMap<number, string> {
 }
 
 /**
- * Replaces uids wherever a stored object names them: its own, those of its owners, and those in labels, annotations and fields of
- * custom resources. The new ones have the same length, so that protobuf, JSON, CBOR and YAML stay valid without being decoded.
+ * Replaces uids wherever a stored object names them: its own, those of its owners, and those in labels, annotations and
+ * fields of custom resources. The new ones have the same length, so that protobuf, JSON, CBOR and YAML stay valid
+ * without being decoded.
  *
  * @param replacements The new uid by the former one, both in their usual form of 36 characters.
  * @returns the same array if the value names none of them.

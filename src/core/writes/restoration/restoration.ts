@@ -25,7 +25,10 @@ export interface FormerKey {
   readonly revision: bigint;
   /** The mod revision that it must have in the cluster; 0n if it must not exist. */
   readonly expectedModRevision: bigint;
-  /** The revision of the cluster that was shown. With it, a key whose status alone has changed since is restored as well. */
+  /**
+   * The revision of the cluster that was shown. With it, a key whose status alone has changed since is restored as
+   * well.
+   */
   readonly shownAt?: bigint;
   /** The lease to attach, 0n for none. If omitted, an existing key keeps its lease. */
   readonly lease?: bigint;

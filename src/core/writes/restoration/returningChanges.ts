@@ -23,12 +23,17 @@ import { valueToWrite } from './valueToWrite';
 
 interface ReturningItem {
   readonly change: PlannedChange;
-  /** True if it overwrites an object that has returned without its owners, so that it must not be written before them. */
+  /**
+   * True if it overwrites an object that has returned without its owners, so that it must not be written before them.
+   */
   readonly isUnfinished?: boolean | undefined;
 }
 
 export interface ReturningChanges<T> {
-  /** In the order in which they must be written, without the objects that Kubernetes creates again itself, or would not keep. */
+  /**
+   * In the order in which they must be written, without the objects that Kubernetes creates again itself, or would not
+   * keep.
+   */
   readonly changes: readonly T[];
   /** The omitted ones: see `ReturnPlan`. */
   readonly recreated: readonly Uint8Array[];
@@ -42,8 +47,8 @@ export interface ReturningChanges<T> {
 }
 
 /**
- * Adapts changes that create deleted objects of Kubernetes again, so that controllers keep them. All other changes stay as they are, and come
- * first.
+ * Adapts changes that create deleted objects of Kubernetes again, so that controllers keep them. All other changes stay
+ * as they are, and come first.
  * @throws {EtcdscopeError} whatever the reader and the codec throw.
  */
 export async function returningChanges<T extends ReturningItem>(
@@ -110,10 +115,14 @@ async function claimsAmong(
     const returning = { key: state.key, exists: state.exists };
     if (place?.described.resource === 'persistentvolumeclaims') {
       const facts = await factsIn(target, state, claimFacts);
-      claims.push(...(facts ? [{ ...returning, place, facts }] : []));
+      if (facts) {
+        claims.push({ ...returning, place, facts });
+      }
     } else if (place?.described.resource === 'persistentvolumes') {
       const facts = await factsIn(target, state, volumeFacts);
-      volumes.push(...(facts ? [{ ...returning, place, facts }] : []));
+      if (facts) {
+        volumes.push({ ...returning, place, facts });
+      }
     }
   }
   return findVolumes(target, claims, volumes, options);

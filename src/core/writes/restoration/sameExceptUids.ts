@@ -12,8 +12,9 @@ import { replaceUids, uidsIn } from './replaceUids';
 import { readStates } from './usableStates';
 
 /**
- * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can differ, those of the same
- * owners and of the same claim, and whatever repeats them. Any other difference counts, also that of a UUID in the data of a person.
+ * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can
+ * differ, those of the same owners and of the same claim, and whatever repeats them. Any other difference counts, also
+ * that of a UUID in the data of a person.
  */
 export function areSameExceptUids(
   key: Uint8Array,
@@ -50,7 +51,8 @@ function expectedUids(
   right: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
 ): ReadonlyMap<string, string> {
-  const [former, current] = [linksOf(left), linksOf(right)];
+  const former = linksOf(left);
+  const current = linksOf(right);
   const expected = new Map<string, string>();
   if (former.uid !== undefined && current.uid !== undefined) {
     expected.set(former.uid, current.uid);
@@ -61,7 +63,8 @@ function expectedUids(
       expected.set(uid, owner.uid);
     }
   }
-  const [claim, now] = [claimUid(key, left, etcdPrefixes), claimUid(key, right, etcdPrefixes)];
+  const claim = claimUid(key, left, etcdPrefixes);
+  const now = claimUid(key, right, etcdPrefixes);
   if (claim !== undefined && now !== undefined) {
     expected.set(claim, now);
   }
@@ -75,13 +78,17 @@ function claimUid(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes
   return textAt(decodeValue(key, value).object, 'spec', 'claimRef', 'uid');
 }
 
-/** A side of a comparison, and the revision at which it was read. An encrypted object is encrypted again if its owner has a new uid. */
+/**
+ * A side of a comparison, and the revision at which it was read. An encrypted object is encrypted again if its owner
+ * has a new uid.
+ */
 export interface ComparedState extends ObjectSource {
   readonly revision: bigint;
 }
 
 /**
- * Returns which changed keys have the same object on both sides, except for its uids. Reads only those that were created again.
+ * Returns which changed keys have the same object on both sides, except for its uids. Reads only those that were
+ * created again.
  * @throws {EtcdscopeError} whatever the readers throw.
  */
 export async function sameExceptUids(
@@ -107,7 +114,8 @@ export async function sameExceptUids(
   const same = new Set<KeyDifference>();
   for (const [index, candidate] of candidates.entries()) {
     await yieldIfDue();
-    const [one, other] = [lefts[index], rights[index]];
+    const one = lefts[index];
+    const other = rights[index];
     if (one && other && one !== 'compacted' && other !== 'compacted') {
       const { key } = candidate;
       const former = await left.codec.plaintextOf(key, one.value);

@@ -25,11 +25,12 @@ export function ownsClaims(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean
 }
 
 /**
- * Returns the volume claims that Kubernetes has deleted, or is about to delete, because their owners were deleted. Without them, a StatefulSet
- * that returns gets new, empty volumes.
+ * Returns the volume claims that Kubernetes has deleted, or is about to delete, because their owners were deleted.
+ * Without them, a StatefulSet that returns gets new, empty volumes.
  *
  * @param deleted The deleted objects as they were.
- * @param revision A revision from before their deletion. If it was compacted, or the user may not read claims, nothing is returned.
+ * @param revision A revision from before their deletion. If it was compacted, or the user may not read claims, nothing
+ * is returned.
  * @throws {EtcdscopeError} whatever else the reader throws.
  */
 export async function takenClaims(

@@ -18,8 +18,9 @@ export interface UsableState<T> {
 }
 
 /**
- * Yields the states in which objects can return. While a namespace is being deleted, controllers still change what is left in it: a Job whose
- * Pods are gone has failed for good. So its objects return as they were when somebody asked for the deletion.
+ * Yields the states in which objects can return. While a namespace is being deleted, controllers still change what is
+ * left in it: a Job whose Pods are gone has failed for good. So its objects return as they were when somebody asked for
+ * the deletion.
  * @throws {EtcdscopeError} whatever the reader throws; `cancelled`.
  */
 export async function* usableStates<T extends PastKey>(

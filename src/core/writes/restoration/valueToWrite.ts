@@ -9,7 +9,9 @@ import { type Binding, withBinding } from './binding';
 import { replaceUids } from './replaceUids';
 import { changedValue, type ValueCodec } from './valueCodec';
 
-/** Returns what to store for a former value that returns with new uids, and for a claim or a volume with its binding. */
+/**
+ * Returns what to store for a former value that returns with new uids, and for a claim or a volume with its binding.
+ */
 export function valueToWrite(
   codec: ValueCodec,
   state: Pick<KeyValue, 'key' | 'value'>,
@@ -22,8 +24,8 @@ export function valueToWrite(
 }
 
 /**
- * Returns a former object whose generation continues that of the current one, as with an API server. Controllers ignore a generation that
- * they have already seen. Any other value is returned as it is.
+ * Returns a former object whose generation continues that of the current one, as with an API server. Controllers ignore
+ * a generation that they have already seen. Any other value is returned as it is.
  */
 export function withLaterGeneration(
   codec: ValueCodec,
