@@ -75,8 +75,8 @@ export interface TaskButton {
 }
 
 /**
- * The buttons that every tab understands. `again` asks the questions of its command again, and `export` saves the report to
- * a file. The ids of the other buttons of a report must differ from theirs.
+ * The buttons that every tab understands. `again` asks the questions of its command again, and `export` saves the
+ * report to a file. The ids of the other buttons of a report must differ from theirs.
  */
 export type SharedButton = TaskButton | { readonly id: 'again' } | { readonly id: 'export' };
 

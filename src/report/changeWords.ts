@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../core/base/collections';
 import type { FoundUser } from '../core/kubernetes/audit/auditLog';
 import type {
   AtRestNames,
@@ -109,7 +110,7 @@ function fieldsText({ fields, omitted }: FieldChanges): string {
         : `${fieldText(field)} (${field.manager === undefined ? l10n.t('writer not recorded') : l10n.t('managed by {0}', nameText(field.manager))})`,
     );
   const others = fields.length - named.length + omitted;
-  return [...named, ...(others > 0 ? [l10n.t('{count} more', { count: numberText(others) })] : [])].join(' · ');
+  return presentItems([...named, others > 0 && l10n.t('{count} more', { count: numberText(others) })]).join(' · ');
 }
 
 function encryptedText({ before, after }: { readonly before?: AtRestNames; readonly after?: AtRestNames }): string {
@@ -181,11 +182,11 @@ export function writerFacts(origin: WriteOrigin | undefined): readonly WriterFac
     return [{ name, value: writerWords(origin) }];
   }
   const { notBefore } = origin;
-  return [
+  return presentItems([
     { name, value: l10n.t('unknown') },
-    ...(origin.kind === 'unknown' ? [] : [lastManagerFact(origin)]),
-    ...(notBefore === undefined ? [] : [{ name: l10n.t('not before'), value: new Date(notBefore).toISOString() }]),
-  ];
+    origin.kind !== 'unknown' && lastManagerFact(origin),
+    notBefore !== undefined && { name: l10n.t('not before'), value: new Date(notBefore).toISOString() },
+  ]);
 }
 
 function lastManagerFact({ manager, field }: Extract<WriteOrigin, { kind: 'lastManager' }>): WriterFact {

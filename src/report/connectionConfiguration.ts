@@ -27,7 +27,9 @@ export interface ConnectionConfiguration {
   readonly metricsEndpoints?: readonly string[];
   /** What is read instead of a cluster. Never part of the setting. */
   readonly file?: ConnectionFile;
-  /** `[user@]host[:port]`, or several nodes of the cluster. The endpoints are dialed from each. See {@link sshHosts}. */
+  /**
+   * `[user@]host[:port]`, or several nodes of the cluster. The endpoints are dialed from each. See {@link sshHosts}.
+   */
   readonly ssh?: string | readonly string[];
   /** The pods that `kubectl port-forward` leads to. */
   readonly kubectl?: EtcdPods;
@@ -51,7 +53,10 @@ export interface ConnectionConfiguration {
   readonly askBeforeFirstChange?: boolean;
   /** Requires stronger confirmations, such as typing a prefix to delete it, and is visible to the user. */
   readonly production?: boolean;
-  /** The name of the connection to the same cluster from which this one has `readOnly` or `production`. It is no field of the settings. */
+  /**
+   * The name of the connection to the same cluster from which this one has `readOnly` or `production`. It is no field
+   * of the settings.
+   */
   readonly protectedBy?: string;
   /** A short text next to the name, such as "staging". */
   readonly label?: string;
@@ -60,7 +65,10 @@ export interface ConnectionConfiguration {
   readonly group?: string;
   /** Overrides the setting `etcdscope.delimiter`. */
   readonly delimiter?: string;
-  /** The API server's EncryptionConfiguration, on the machine where the extension runs. Used to decrypt and encrypt values. */
+  /**
+   * The API server's EncryptionConfiguration, on the machine where the extension runs. Used to decrypt and encrypt
+   * values.
+   */
   readonly encryptionConfigurationFile?: string;
   /** The paths of unix sockets, by the name of the KMS v2 plugin. */
   readonly kmsPlugins?: Readonly<Record<string, string>>;
@@ -116,7 +124,9 @@ export function placeOf(configuration: ConnectionConfiguration): string {
   return configuration.file?.path ?? `${way ? `${way}: ` : ''}${configuration.endpoints.join(', ')}`;
 }
 
-/** Returns the program that leads to the members and its destination, such as `ssh bastion`; undefined without tunnels. */
+/**
+ * Returns the program that leads to the members and its destination, such as `ssh bastion`; undefined without tunnels.
+ */
 export function wayText({ ssh, kubectl }: Pick<ConnectionConfiguration, 'ssh' | 'kubectl'>): string | undefined {
   return ssh === undefined ? kubectl && `kubectl ${kubectl.context}` : `ssh ${sshHosts({ ssh }).join(', ')}`;
 }

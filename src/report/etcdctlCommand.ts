@@ -5,8 +5,8 @@ import { shellWord } from '../core/base/shellWord';
 import { type ConnectionConfiguration, sshHosts } from './connectionConfiguration';
 
 /**
- * For commands that rewrite or compact a database: by default, etcdctl gives up after five seconds while the member continues, and the
- * next command then finds it busy.
+ * For commands that rewrite or compact a database: by default, etcdctl gives up after five seconds while the member
+ * continues, and the next command then finds it busy.
  */
 export const patient = '--command-timeout=10m';
 
@@ -16,8 +16,9 @@ const maxLineLength = 90;
 export type ReachedBy = Pick<ConnectionConfiguration, 'endpoints' | 'tls' | 'username'>;
 
 /**
- * Returns an etcdctl command that connects to the cluster in the same way as the connection. It never contains a password:
- * etcdctl asks for it. With several hosts, it begins with ssh, because the same address can be a different member on each.
+ * Returns an etcdctl command that connects to the cluster in the same way as the connection. It never contains a
+ * password: etcdctl asks for it. With several hosts, it begins with ssh, because the same address can be a different
+ * member on each.
  * @param routes Replace the endpoints of the connection.
  */
 export function etcdctlCommand(
@@ -33,7 +34,8 @@ export function etcdctlCommand(
   const byHost = groupBy(routes.map(parseRoute), ({ via }) => via ?? hosts[0] ?? '');
   const commands = [...byHost].map(([host, own]) => {
     const start = etcdctlStart({ ...connection, endpoints: [...new Set(own.map(({ url }) => url))] });
-    // etcdctl requires a terminal to ask for a password. Otherwise, ssh must not read the commands that were pasted after this one.
+    // etcdctl requires a terminal to ask for a password. Otherwise, ssh must not read the commands that were pasted
+    // after this one.
     const ssh = `ssh ${connection.username ? '-t' : '-n'} ${shellWord(`ssh://${host}`)} sudo`;
     return joinParts(`${ssh} ${forRemoteShell(start)}`, forRemoteShell(ask));
   });

@@ -1,10 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../core/base/collections';
+import { groupBy, presentItems } from '../core/base/collections';
 import type { Unavailability, UnavailableMember } from '../core/health/members/judgeMembers';
 import type { MemberState } from '../core/health/members/memberState';
 import { firstNames, nameText, numberText } from './messageText';
 
-/** Returns the state of a member in a few words, for a cell of a table. Health, Diagnose and Repair use the same ones. */
+/**
+ * Returns the state of a member in a few words, for a cell of a table. Health, Diagnose and Repair use the same ones.
+ */
 export function describeMemberState(state: MemberState): string {
   switch (state.kind) {
     case 'serving':
@@ -64,7 +66,7 @@ export function describeUnavailable({ members, tolerance }: Unavailability): str
       group.map(({ name }) => name),
     ),
   );
-  return [...parts, ...(tolerance === undefined ? [] : [describeTolerance(tolerance)])].join('; ');
+  return presentItems([...parts, tolerance !== undefined && describeTolerance(tolerance)]).join('; ');
 }
 
 function describeReason(reason: UnavailableMember['reason'], all: readonly string[]): string {

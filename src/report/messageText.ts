@@ -1,6 +1,6 @@
 /**
- * The variable parts of our sentences: text from a cluster, a file or a server, numbers, shortened lists and durations. The sentences
- * themselves are translated with `l10n.t` of `@vscode/l10n`.
+ * The variable parts of our sentences: text from a cluster, a file or a server, numbers, shortened lists and durations.
+ * The sentences themselves are translated with `l10n.t` of `@vscode/l10n`.
  */
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../core/base/collections';
@@ -10,8 +10,8 @@ import { quantityText } from './quantityText';
 const maxShown = 200;
 
 /**
- * Returns text for one line: its beginning, with an ellipsis if something was omitted, and with a replacement for control
- * characters and for those that change the writing direction, which could reorder the text around it.
+ * Returns text for one line: its beginning, with an ellipsis if something was omitted, and with a replacement for
+ * control characters and for those that change the writing direction, which could reorder the text around it.
  */
 export function shortened(text: string): string {
   const characters = [...withoutControls(text.slice(0, 2 * maxShown))];
@@ -26,8 +26,8 @@ export function withoutControls(text: string): string {
 }
 
 /**
- * Returns a name from a cluster, such as a kind or the name of an encryption key, for use in a sentence or a list of facts.
- * Anything that does not look like a name is quoted and escaped, so that it cannot pass for our own words.
+ * Returns a name from a cluster, such as a kind or the name of an encryption key, for use in a sentence or a list of
+ * facts. Anything that does not look like a name is quoted and escaped, so that it cannot pass for our own words.
  */
 export function nameText(name: string): string {
   return /^[\w.:/@+-]+$/.test(name) ? shortened(name) : quotedText(name);
@@ -39,8 +39,8 @@ export function quotedText(text: string): string {
 }
 
 /**
- * The language of our texts, as a BCP 47 tag: English if there is no translation for that of the user. Numbers and dates follow it,
- * because `1.469` in an English sentence is a fraction.
+ * The language of our texts, as a BCP 47 tag: English if there is no translation for that of the user. Numbers and
+ * dates follow it, because `1.469` in an English sentence is a fraction.
  */
 export let textLanguage = 'en';
 
@@ -110,9 +110,14 @@ export function firstNames<T>(
   return [texts.join(', '), ...andMore(total - texts.length)].join(' ');
 }
 
-const [minute, hour, day] = [60_000, 3_600_000, 86_400_000];
+const minute = 60_000;
+const hour = 3_600_000;
+const day = 86_400_000;
 
-/** The units, largest first. One is used only for two or more of it, which limits the rounding error: 119 minutes, then 2 hours. */
+/**
+ * The units, largest first. One is used only for two or more of it, which limits the rounding error: 119 minutes, then
+ * 2 hours.
+ */
 const units = [
   ['year', 365 * day],
   ['day', day],
@@ -141,7 +146,10 @@ export function millisecondsText(milliseconds: number): string {
   return quantityText(milliseconds, 'milliseconds', textLanguage);
 }
 
-/** Returns how long ago something was, such as "5 min. ago", in the largest unit that fits. Both arguments are in milliseconds since 1970. */
+/**
+ * Returns how long ago something was, such as "5 min. ago", in the largest unit that fits. Both arguments are in
+ * milliseconds since 1970.
+ */
 export function ageText(time: number, now = Date.now()): string {
   const [unit, length] = units.find(([, size]) => now - time >= size) ?? [];
   return unit === undefined || length === undefined

@@ -1,7 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { frontEnd } from './frontEnd';
 
-/** Returns a command as the reader runs it, for sentences that cannot emphasize a title, such as those of errors and headlines. */
+/**
+ * Returns a command as the reader runs it, for sentences that cannot emphasize a title, such as those of errors and
+ * headlines.
+ */
 export function nameCommand(command: 'health' | 'free-space' | 'manifests'): string {
   const titles = {
     health: l10n.t('Health Check'),

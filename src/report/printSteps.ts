@@ -1,7 +1,7 @@
 /** Prints steps as blocks. Each is for one machine, and is safe to paste into bash or zsh. */
 
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../core/base/collections';
+import { groupBy, presentItems } from '../core/base/collections';
 import { shellWord } from '../core/base/shellWord';
 import { distributionOf } from '../core/nodes/distributions';
 import { check } from '../core/nodes/drivers/driver';
@@ -24,7 +24,10 @@ export function printSteps(steps: readonly NodeStep[], run: string): readonly st
   return printPhases([steps], run).flat();
 }
 
-/** Returns the blocks of each phase. After its preparation, a node runs each of its blocks only once, and only in their order. */
+/**
+ * Returns the blocks of each phase. After its preparation, a node runs each of its blocks only once, and only in their
+ * order.
+ */
 export function printPhases(phases: readonly (readonly NodeStep[])[], run: string): readonly (readonly string[])[] {
   const blocks = phases.map(steps => divide(steps, run));
   const onNodes = blocks.flat().filter(({ type }) => type === 'node');
@@ -49,7 +52,7 @@ function divide(steps: readonly NodeStep[], run: string): readonly Block[] {
     const title = comment(describeNodeStep(step));
     // The title shows the reader what follows, and how far the script has come.
     const hasTitle = type === 'node' && commands?.length !== 0 && steps.some(({ kind }) => kind !== step.kind);
-    const lines = commands ? [...(hasTitle ? [`\necho ${shellWord(title)}`] : []), ...commands] : [title];
+    const lines = commands ? presentItems([hasTitle && `\necho ${shellWord(title)}`, ...commands]) : [title];
     const last = blocks.at(-1);
     if (last?.type === type && identifyNode(last) === identifyNode(step)) {
       last.lines.push(...lines);

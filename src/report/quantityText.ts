@@ -1,4 +1,6 @@
-/** Formats quantities. Both the extension and its pages use this, so that a chart and the row above it are consistent. */
+/**
+ * Formats quantities. Both the extension and its pages use this, so that a chart and the row above it are consistent.
+ */
 
 export const units = ['bytes', 'milliseconds', 'count', 'perSecond'] as const;
 export type Unit = (typeof units)[number];

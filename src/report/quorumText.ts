@@ -61,14 +61,19 @@ export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): 
   }
 }
 
-/** Returns what to do if the only endpoint of a connection is not reachable, which says nothing about the other members. */
+/**
+ * Returns what to do if the only endpoint of a connection is not reachable, which says nothing about the other members.
+ */
 export function onlyEndpointAdvice(isOnlyMember = false): string {
   return isOnlyMember
     ? l10n.t('If it is down, so is the cluster. Check its process, its log and its disk.')
     : l10n.t('If the cluster has other members, they may be healthy: add their endpoints to this connection.');
 }
 
-/** Returns the remedy for a single member that has lost its quorum to a second member that was added but never started. Backticks mark code. */
+/**
+ * Returns the remedy for a single member that has lost its quorum to a second member that was added but never started.
+ * Backticks mark code.
+ */
 export function forceNewClusterAdvice(): string {
   return l10n.t(
     'Stop the member that has the data, copy its data directory, and start it once with `--force-new-cluster`: it keeps its keys, and is the only member again. Remove the flag afterwards. Never do this if the other member has run.',

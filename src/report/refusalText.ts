@@ -1,4 +1,7 @@
-/** The sentences for what an API server would refuse. They do not name the field: the caller shows them at the field, or after its path. */
+/**
+ * The sentences for what an API server would refuse. They do not name the field: the caller shows them at the field, or
+ * after its path.
+ */
 import * as l10n from '@vscode/l10n';
 import type { FormatName, Refusal, UncheckedReason } from '../core/kubernetes/validation';
 import { firstNames, nameText, numberText, quotedText, shortened } from './messageText';

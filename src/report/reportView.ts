@@ -1,4 +1,6 @@
-/** A report: a verdict, findings, figures. The health check and the status of a snapshot file show theirs in this form. */
+/**
+ * A report: a verdict, findings, figures. The health check and the status of a snapshot file show theirs in this form.
+ */
 import type { Button, PlainButton, ReportButton } from './buttons';
 import type { Unit } from './quantityText';
 import type { Level, Verdict } from './verdict';
@@ -139,7 +141,10 @@ export interface ReportShare {
   readonly parts: readonly (ReportState & { readonly count: number; readonly detail?: string })[];
 }
 
-/** A list of any length that can be filtered and sorted. A tab requests the rows on screen, and a file omits the list. At most one in a report. */
+/**
+ * A list of any length that can be filtered and sorted. A tab requests the rows on screen, and a file omits the list.
+ * At most one in a report.
+ */
 export interface ReportList<Own extends Button = never> {
   readonly count: number;
   readonly filterLabel: string;
@@ -261,7 +266,10 @@ export interface ReportView<Own extends Button = never> {
   readonly title: string;
   /** The subject, then short facts about what was read and when. */
   readonly facts: readonly string[];
-  /** When it was read, in milliseconds since 1970. With this, a tab shows the subject and the age, and all facts in a tooltip. */
+  /**
+   * When it was read, in milliseconds since 1970. With this, a tab shows the subject and the age, and all facts in a
+   * tooltip.
+   */
   readonly takenAt?: number;
   /** The reason why the report may be outdated. */
   readonly notice?: Prose;
@@ -286,7 +294,9 @@ export interface ReportView<Own extends Button = never> {
 /** Any report, for code that only draws or writes it. */
 export type AnyReport = ReportView<Button>;
 
-/** Returns true for a script below the comment that names its machine. It must not be copied together with the next one. */
+/**
+ * Returns true for a script below the comment that names its machine. It must not be copied together with the next one.
+ */
 export function isBlock(command: string): boolean {
   return /^#.*\n/.test(command);
 }
@@ -300,7 +310,10 @@ export function paragraph(text: string, label?: string): ReportFinding['paragrap
   return { ...(label !== undefined && { label }), text: prose(text) };
 }
 
-/** Returns one of our own texts, in which backticks mark code and two asterisks strong words. Not for text from a cluster. */
+/**
+ * Returns one of our own texts, in which backticks mark code and two asterisks strong words. Not for text from a
+ * cluster.
+ */
 export function prose(text: string): Prose {
   return text
     .split(/(`[^`]+`|\*\*[^*]+\*\*)/)

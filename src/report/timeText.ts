@@ -2,7 +2,8 @@
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /**
- * Formats the time of day as `06:31:20`, `06:31` or `06:31:20.123`, always with the same width, in the user's time zone and digits.
+ * Formats the time of day as `06:31:20`, `06:31` or `06:31:20.123`, always with the same width, in the user's time zone
+ * and digits.
  * @param time In milliseconds since 1970.
  */
 export function timeText(

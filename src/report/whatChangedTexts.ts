@@ -1,6 +1,7 @@
 /** The sentences of What Changed. They distinguish what is recorded from what is inferred. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../core/base/collections';
 import { leaseText } from '../core/base/keyValue';
 import { visible } from '../core/base/visible';
 import type {
@@ -34,11 +35,11 @@ export function subjectText({ object, key }: Pick<TimelineCause, 'object' | 'key
 /** Returns a change with who has made it, such as `Deployment shop/web: spec.replicas 4 → 0 (by kubectl)`. */
 export function causeText(line: Described): string {
   const { writer, managers = [], user } = line.cause;
-  const who = [
-    ...(user ? [userWords(user)] : []),
-    ...(writer === undefined ? [] : [l10n.t('by {0}', nameText(writer))]),
-    ...(managers.length > 0 ? [l10n.t('managed by {0}', firstNames(managers, 3, nameText))] : []),
-  ];
+  const who = presentItems([
+    user && userWords(user),
+    writer !== undefined && l10n.t('by {0}', nameText(writer)),
+    managers.length > 0 && l10n.t('managed by {0}', firstNames(managers, 3, nameText)),
+  ]);
   // A compacted write can have recorded its writer.
   const unknown = line.cause.isRecorded ? l10n.t('unknown writer') : l10n.t('writer not recorded');
   const notes = isUnrecorded(line.cause) ? [unknown] : who;
@@ -109,7 +110,9 @@ export function actionText({ cause, times = 1, duration }: Described): string {
           : l10n.t('{subject} is a hot key, with {times} writes', words),
       );
     case 'flood':
-      return [l10n.t('A flood of {times} Events, such as {subject}', words), ...(reason ? [reason] : [])].join(': ');
+      return presentItems([l10n.t('A flood of {times} Events, such as {subject}', words), reason || undefined]).join(
+        ': ',
+      );
     case 'failed':
       return silence === undefined
         ? l10n.t('{subject} stopped being ready', words)
@@ -149,10 +152,10 @@ export function objectProblemText(problem: TimelineProblem): string {
     ...(object.kind === 'Node' && { notReady: () => l10n.t('not ready') }),
   };
   const isEvent = symptom === 'preempted' || symptom === 'evicted';
-  const notes = [
-    ...(reason && !/^(Unschedulable|Pending|Preempt.*|Evicted)$/.test(reason) ? [reason] : []),
-    ...(isOver && !isEvent ? [l10n.t('has ended')] : []),
-  ];
+  const notes = presentItems([
+    reason && !/^(Unschedulable|Pending|Preempt.*|Evicted)$/.test(reason) ? reason : undefined,
+    isOver && !isEvent && l10n.t('has ended'),
+  ]);
   const text = `${objectText(object)}: ${texts[symptom]?.() ?? l10n.t('{0} not ready', pods)}`;
   return notes.length > 0 ? `${text} (${notes.join(', ')})` : text;
 }
@@ -167,7 +170,9 @@ export function roleText(role: Role): string {
   }[role];
 }
 
-/** Returns why a change is a cause, such as `Pod shop/web-1 mounts ConfigMap shop/settings, whose key url was removed.` */
+/**
+ * Returns why a change is a cause, such as `Pod shop/web-1 mounts ConfigMap shop/settings, whose key url was removed.`
+ */
 export function pathToCauseText({ path = [], field, cause }: TimelineLine): string {
   const steps = path.filter(({ from, to }) => objectText(from) !== objectText(to));
   if (steps.length === 0) {
@@ -271,11 +276,11 @@ export function effectTexts(
 
 /** Returns a sentence that counts the routine writes; none if there are no such writes. */
 export function routineTexts({ routine, routineKinds: { unread }, isDifference }: ChangeTimeline): readonly string[] {
-  return [
-    ...(routine > 0 ? [l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread))] : []),
-    ...(routine > 0 && isDifference
-      ? [l10n.t('An object that was deleted and restored unchanged between the two states also counts as routine.')]
-      : []),
-    ...(unread > 0 ? [l10n.t('Not classified, because the earlier value is missing: {0}.', numberText(unread))] : []),
-  ];
+  return presentItems([
+    routine > 0 && l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread)),
+    routine > 0 &&
+      isDifference &&
+      l10n.t('An object that was deleted and restored unchanged between the two states also counts as routine.'),
+    unread > 0 && l10n.t('Not classified, because the earlier value is missing: {0}.', numberText(unread)),
+  ]);
 }

@@ -14,8 +14,8 @@ export interface ProblemText {
 }
 
 /**
- * What Node reports if a port that serves only gRPC receives an HTTP/1 request: without TLS it answers with HTTP/2, with TLS it ends the
- * connection. Only HTTP requests have these reasons.
+ * What Node reports if a port that serves only gRPC receives an HTTP/1 request: without TLS it answers with HTTP/2,
+ * with TLS it ends the connection. Only HTTP requests have these reasons.
  */
 const httpRefusal = /^(HPE_.*|ECONNRESET)$/;
 

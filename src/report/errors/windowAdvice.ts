@@ -1,6 +1,7 @@
 /**
- * The texts of errors are written for VS Code. A terminal and an agent get the same texts without the advice that only a window can follow,
- * and the command line adds its own (`cli/session.ts`). Write such advice as a separate sentence that begins with "Edit".
+ * The texts of errors are written for VS Code. A terminal and an agent get the same texts without the advice that only
+ * a window can follow, and the command line adds its own (`cli/session.ts`). Write such advice as a separate sentence
+ * that begins with "Edit".
  */
 
 /** Keep the part of a sentence that also applies to options and settings files. */

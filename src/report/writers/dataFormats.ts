@@ -14,7 +14,10 @@ export function jsonLine(data: unknown): string {
   return `${inert(JSON.stringify(data, plainValue))}\n`;
 }
 
-/** Escapes the controls that `JSON.stringify` keeps, which a terminal at the end of a pipe would obey: C1, and those of the writing direction. */
+/**
+ * Escapes the controls that `JSON.stringify` keeps, which a terminal at the end of a pipe would obey: C1, and those of
+ * the writing direction.
+ */
 function inert(json: string): string {
   return json.replace(
     /[\x7f-\x9f\p{Bidi_C}]/gu,
@@ -63,8 +66,8 @@ function plainFields([name, value]: [string, unknown]): [string, unknown][] {
 
 /**
  * Characters that start a formula, at every place where a cell can start. Full-width signs count in Japanese Excel
- * (owasp.org, "CSV Injection"). A spreadsheet that expects a different separator, such as the semicolon of German Excel,
- * ignores the quotes around our cells and splits them at its own.
+ * (owasp.org, "CSV Injection"). A spreadsheet that expects a different separator, such as the semicolon of German
+ * Excel, ignores the quotes around our cells and splits them at its own.
  */
 const formulaStart = /(?<=^|[\s,;|"'])[=+\-@＝＋－＠]/g;
 

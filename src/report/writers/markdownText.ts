@@ -7,12 +7,16 @@
 import { visible } from '../../core/base/visible';
 import { shortened } from '../messageText';
 
-/** What a preview turns into a link, or GitHub into a mention: with a domain, an at sign, two slashes, or the number of an issue. */
+/**
+ * What a preview turns into a link, or GitHub into a mention: with a domain, an at sign, two slashes, or the number of
+ * an issue.
+ */
 const address = /@|\/\/|\.\p{L}|#\d/u;
 
 /**
- * Returns text for a paragraph or a table cell, as readable as possible: reports are also read as plain text. Escapes what can have a
- * meaning, and writes addresses as code, because previews search for them after they have removed the backslashes.
+ * Returns text for a paragraph or a table cell, as readable as possible: reports are also read as plain text. Escapes
+ * what can have a meaning, and writes addresses as code, because previews search for them after they have removed the
+ * backslashes.
  */
 export function markdownText(text: string): string {
   let isFirst = true;
@@ -30,7 +34,8 @@ export function markdownText(text: string): string {
 
 /** Returns a word as code, without the punctuation around it. */
 function addressCode(word: string): string {
-  let [from, to] = [0, word.length];
+  let from = 0;
+  let to = word.length;
   while (`"'(`.includes(word.charAt(from)) && from < to) {
     from++;
   }

@@ -1,3 +1,4 @@
+import { presentItems } from '../../core/base/collections';
 import { visible } from '../../core/base/visible';
 import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
@@ -21,12 +22,12 @@ const style = `
   @media print { body { max-width: none; margin: 0; } section.finding, tr, pre { break-inside: avoid; } h2, h3 { break-after: avoid; } }`;
 
 /**
- * Returns a report as one HTML file without scripts and without anything to load, for auditors and printers. Text from a cluster stays
- * text.
+ * Returns a report as one HTML file without scripts and without anything to load, for auditors and printers. Text from
+ * a cluster stays text.
  */
 export function htmlOfReport(report: AnyReport): string {
   const { title, facts, notice, sections } = report;
-  return [
+  return presentItems([
     '<!doctype html>',
     '<html lang="en">',
     '<head>',
@@ -39,7 +40,7 @@ export function htmlOfReport(report: AnyReport): string {
     '<body>',
     `<h1>${textHtml(title)}</h1>`,
     `<p class="facts">${facts.map(textHtml).join(' · ')}</p>`,
-    ...(notice ? [`<p>${proseHtml(notice)}</p>`] : []),
+    notice && `<p>${proseHtml(notice)}</p>`,
     ...verdictsOf(report).map(
       ({ level, sentence, detail }) =>
         `<div class="verdict ${level}"><strong>${levelSymbols[level]} ${textHtml(sentence)}</strong><br>${textHtml(detail)}</div>`,
@@ -48,7 +49,7 @@ export function htmlOfReport(report: AnyReport): string {
     '</body>',
     '</html>',
     '',
-  ].join('\n');
+  ]).join('\n');
 }
 
 /** Reports with bars, seats and steps are for screens: their figures are in the details. */
@@ -65,16 +66,16 @@ function sectionHtml(section: ReportSection<Button>): readonly string[] {
       ],
     ),
   ];
-  return [
+  return presentItems([
     `<h2>${textHtml(title)}</h2>`,
-    ...(text ? [`<p>${proseHtml(text)}</p>`] : []),
+    text && `<p>${proseHtml(text)}</p>`,
     ...listHtml(figures),
     ...findings.flatMap(findingHtml),
     ...listHtml(items),
     ...(section.treemap ? tableHtml(treemapTable(section.treemap)) : []),
     ...(table ? tableHtml(table) : []),
     ...commandsHtml([...lanesText(section.lanes), ...commands]),
-  ];
+  ]);
 }
 
 function findingHtml({ level, title, items, paragraphs, commands }: ReportFinding<Button>): readonly string[] {
@@ -105,13 +106,13 @@ function tableHtml({ head, rows, numbers = [] }: ReportTable<Button>): readonly 
       .join('');
   return rows.length === 0
     ? []
-    : [
+    : presentItems([
         '<table>',
-        ...(head ? [`<thead><tr>${cells('th', head)}</tr></thead>`] : []),
+        head && `<thead><tr>${cells('th', head)}</tr></thead>`,
         '<tbody>',
         ...rows.map(row => `<tr>${cells('td', row)}</tr>`),
         '</tbody></table>',
-      ];
+      ]);
 }
 
 function commandsHtml(commands: readonly string[]): readonly string[] {

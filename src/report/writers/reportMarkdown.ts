@@ -1,3 +1,4 @@
+import { presentItems } from '../../core/base/collections';
 import { buildTable } from '../buildTable';
 import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
@@ -23,34 +24,33 @@ import { padToWidth, terminalWidth } from './terminalWidth';
 /** Returns a report as Markdown, for files, tickets and chats. Text from a cluster stays text. */
 export function markdownOfReport(report: AnyReport): string {
   const { title, facts, notice, sections } = report;
-  return [
+  return presentItems([
     `# ${markdownText(title)}`,
     facts.map(markdownText).join(' · '),
-    ...(notice ? [proseMarkdown(notice)] : []),
-    ...verdictsOf(report).flatMap(({ level, sentence, detail }) => [
-      `**${levelSymbols[level]} ${markdownText(sentence)}**`,
-      ...(detail === '' ? [] : [markdownText(detail)]),
-    ]),
+    notice && proseMarkdown(notice),
+    ...verdictsOf(report).flatMap(({ level, sentence, detail }) =>
+      presentItems([`**${levelSymbols[level]} ${markdownText(sentence)}**`, detail !== '' && markdownText(detail)]),
+    ),
     ...sections.flatMap(sectionMarkdown),
     '',
-  ].join('\n\n');
+  ]).join('\n\n');
 }
 
 function sectionMarkdown(section: ReportSection<Button>): string[] {
   const { title, text, bars = [], seats = [], steps = [], findings = [], items = [], table, commands = [] } = section;
   const { treemap } = section;
-  return [
+  return presentItems([
     `## ${markdownText(title)}`,
-    ...(text ? [proseMarkdown(text)] : []),
+    text && proseMarkdown(text),
     ...itemsMarkdown(bars.map(({ name, detail }) => [...name, `: ${detail}`])),
     ...itemsMarkdown(seats.map(({ name, detail }) => [`${name}: ${detail}`])),
-    ...(steps.length === 0 ? [] : [steps.map(stepMarkdown).join('\n')]),
+    steps.length !== 0 && steps.map(stepMarkdown).join('\n'),
     ...findings.flatMap(findingMarkdown),
     ...itemsMarkdown(items),
-    ...(treemap ? [tableMarkdown(treemapTable(treemap))] : []),
-    ...(table ? [tableMarkdown(table)] : []),
+    treemap && tableMarkdown(treemapTable(treemap)),
+    table && tableMarkdown(table),
     ...commandsMarkdown([...lanesText(section.lanes), ...commands]),
-  ];
+  ]);
 }
 
 /** Returns lanes as one text for a fixed-width font; none without lanes. */
@@ -61,7 +61,8 @@ export function lanesText(view: ReportLanes | undefined): readonly string[] {
   const { lanes, times, legend } = view;
   const width = Math.max(...lanes.map(({ name }) => terminalWidth(name.slice(-maxLaneName))));
   const row = (name: string, text: string) => `${padToWidth(name.slice(-maxLaneName), width)}  ${text}`.trimEnd();
-  const [first = '', last = ''] = [times[0], times.at(-1)];
+  const first = times[0] ?? '';
+  const last = times.at(-1) ?? '';
   const lines = [
     ...lanes.map(({ name, cells }) => row(name, cells.map(state => laneSymbols[state]).join(''))),
     row('', `${first} ${last.padStart(times.length - first.length - 2)}`),
@@ -150,7 +151,8 @@ function proseMarkdown(prose: Prose): string {
       return 'code' in part ? markdownCode(part.code) : `**${markdownText(part.strong)}**`;
     })
     .filter(part => part !== '');
-  // Adjacent backticks are a single, longer delimiter. Without a space, the code would end elsewhere, and what follows could be a link.
+  // Adjacent backticks are a single, longer delimiter. Without a space, the code would end elsewhere, and what follows
+  // could be a link.
   return parts
     .map((part, index) => (part.startsWith('`') && parts[index - 1]?.endsWith('`') ? ` ${part}` : part))
     .join('');

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
 import { firstNames } from '../messageText';
@@ -18,7 +19,10 @@ import { terminalCommand, terminalName } from './terminalCommands';
 import { padToWidth, terminalWidth } from './terminalWidth';
 
 export interface TextOptions {
-  /** The width in columns; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
+  /**
+   * The width in columns; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can
+   * be copied.
+   */
   readonly columns?: number;
   readonly hasColors?: boolean;
   /** Also prints the content of optional sections. */
@@ -82,7 +86,10 @@ interface Paragraph {
   readonly style?: keyof typeof styles;
 }
 
-/** A placeholder for spaces at which a line must not break. It cannot occur in a text, because `oneLine` replaces control characters. */
+/**
+ * A placeholder for spaces at which a line must not break. It cannot occur in a text, because `oneLine` replaces
+ * control characters.
+ */
 const glue = '\0';
 
 class Page {
@@ -154,7 +161,7 @@ class Page {
     this.add([title], { first: `  ${levelSymbols[level]} `, style: level });
     this.items(items, '    ');
     for (const { label, text } of paragraphs) {
-      this.add([...(label === undefined ? [] : [`${label}: `]), ...text], { first: '    ' });
+      this.add(presentItems([label !== undefined && `${label}: `, ...text]), { first: '    ' });
     }
     this.commands(commands, '      ');
     const next = [action, ...nextActions].flatMap(each => (each && terminalCommand(each.label)) ?? []);
@@ -175,9 +182,11 @@ class Page {
     }
   }
 
-  /** Adds a table whose last column is wrapped. If the other columns leave no room for it, each row becomes a paragraph. */
+  /**
+   * Adds a table whose last column is wrapped. If the other columns leave no room for it, each row becomes a paragraph.
+   */
   private table({ head, rows, numbers = [] }: ReportTable<Button>): void {
-    const all = [...(head ? [head] : []), ...rows];
+    const all = presentItems([head, ...rows]);
     const widths = (all[0] ?? []).map((_, column) =>
       all.reduce((max, row) => Math.max(max, terminalWidth(plain(row[column] ?? []))), 0),
     );

@@ -1,4 +1,6 @@
-/** Measures and pads text by the columns that it takes in a terminal, where Chinese and Japanese characters take two. */
+/**
+ * Measures and pads text by the columns that it takes in a terminal, where Chinese and Japanese characters take two.
+ */
 import { sumOf } from '../../core/base/collections';
 
 /** Text in which each character takes one column: ASCII, and the symbols of our reports. */

@@ -3,7 +3,10 @@ import type { ConfigurationProblemCode } from '../../../core/encryption/configur
 import { numberText } from '../../messageText';
 import { type ErrorSubject, type ErrorTexts, ending, sentences } from './errorText';
 
-/** Returns the texts of errors about values that are encrypted at rest, and about the configuration for their encryption. */
+/**
+ * Returns the texts of errors about values that are encrypted at rest, and about the configuration for their
+ * encryption.
+ */
 export function encryptionTexts(): ErrorTexts<'encryption'> {
   /** Returns the name and provider of the key, or the plugin for kms. */
   const keyOf = (fact: ErrorSubject['fact']): string => {

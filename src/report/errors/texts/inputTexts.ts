@@ -7,7 +7,8 @@ export function inputTexts(): ErrorTexts<'input'> {
     'input.badTime': {
       summary: l10n.t('unknown time'),
       sentence: ({ fact }) => {
-        const [time = l10n.t('this time'), oldest] = [fact('time'), fact('oldest')];
+        const time = fact('time') ?? l10n.t('this time');
+        const oldest = fact('oldest');
         if (fact('reason') === 'malformed') {
           return l10n.t(
             "'{0}' is neither a revision nor a past time. Write 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.",
@@ -82,7 +83,8 @@ export function inputTexts(): ErrorTexts<'input'> {
     'input.notOneObject': {
       summary: l10n.t('not one object'),
       sentence: ({ fact }) => {
-        const [name = '', found] = [fact('name'), fact('found')];
+        const name = fact('name') ?? '';
+        const found = fact('found');
         switch (fact('reason')) {
           case 'type':
             return l10n.t("Kubernetes has no type of objects for '{0}'. Check its spelling, or use the key.", name);

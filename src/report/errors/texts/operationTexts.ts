@@ -71,7 +71,9 @@ export function operationTexts(): ErrorTexts<'operation'> {
     'operation.badInput': {
       summary: l10n.t('invalid input'),
       sentence: ({ fact }) => {
-        const [member = '', members = '', current = ''] = [fact('member'), fact('members'), fact('current')];
+        const member = fact('member') ?? '';
+        const members = fact('members') ?? '';
+        const current = fact('current') ?? '';
         const texts: Readonly<Record<string, string>> = {
           noMember: l10n.t('There is no member {member}. The members are: {members}.', { member, members }),
           severalMembers: l10n.t('Several members match {member}. Use the ID of one: {members}.', { member, members }),
