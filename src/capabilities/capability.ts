@@ -1,4 +1,7 @@
-/** Something that the product can do, as data. It asks nothing and shows nothing: that is left to VS Code, a terminal or an agent. */
+/**
+ * Something that the product can do, as data. It asks nothing and shows nothing: that is left to VS Code, a terminal or
+ * an agent.
+ */
 
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
 import type { DiagnosticFile } from '../core/diagnosis/readDiagnostics';
@@ -56,9 +59,15 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly atRest?: AtRest;
   /** Reads the standard input. Returns undefined if that is a terminal, or is empty. */
   readonly readPipe?: (maxBytes: number) => Promise<Uint8Array | undefined>;
-  /** Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history of a shell. */
+  /**
+   * Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history
+   * of a shell.
+   */
   readonly askNewPassword?: (user: string) => Promise<string | undefined>;
-  /** Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end closes it. */
+  /**
+   * Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end
+   * closes it.
+   */
   readonly openSource?: (name: string) => Promise<Source>;
   /** For the location of the backups in a connection. Agents get undefined. */
   readonly openBackups?: () => Promise<BackupAccess | undefined>;
@@ -135,7 +144,9 @@ export interface Capability<
   readonly skipsDigest?: boolean;
   /** The streams for which it is compared nevertheless, because they have no field that could say that it was not. */
   readonly checkedStreams?: readonly string[];
-  /** True if its answer refers to its file, which therefore cannot be the temporary copy of a pipe or of a remote file. */
+  /**
+   * True if its answer refers to its file, which therefore cannot be the temporary copy of a pipe or of a remote file.
+   */
   readonly requiresLocalFile?: boolean;
   /** The capability that answers instead if all files are data directories. */
   readonly forDataDirectories?: 'diagnose';
@@ -184,7 +195,10 @@ export interface InputField<T = unknown> {
   readonly takesPipe?: boolean;
   /** True if a command line takes it without an option name, in the order of the fields. */
   readonly isArgument?: boolean;
-  /** Set if it also takes objects as kubectl does: the use of one name for `resolveName`, or `query` for the words of a search. */
+  /**
+   * Set if it also takes objects as kubectl does: the use of one name for `resolveName`, or `query` for the words of a
+   * search.
+   */
   readonly naming?: NameOptions['use'] | 'query';
 }
 
@@ -207,8 +221,8 @@ export function inputOf<const F extends Fields>(fields: F): InputShape<Values<F>
 }
 
 /**
- * The maximum length of a typed key, in characters. etcd accepts requests of 1.5 MiB by default, and `keyText` needs up to four characters
- * for a byte.
+ * The maximum length of a typed key, in characters. etcd accepts requests of 1.5 MiB by default, and `keyText` needs up
+ * to four characters for a byte.
  */
 const maxKeyText = 6 * 1024 * 1024;
 

@@ -1,6 +1,10 @@
-/** A change of a cluster as data. VS Code asks its question, a command line prints it and requires `--yes`, an agent only prepares it. */
+/**
+ * A change of a cluster as data. VS Code asks its question, a command line prints it and requires `--yes`, an agent
+ * only prepares it.
+ */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../core/base/collections';
 import type { KeyRange } from '../core/base/keyValue';
 import type { EtcdStore } from '../core/etcd';
 import { numberText } from '../report/messageText';
@@ -26,7 +30,10 @@ export interface ChangeQuestion {
   readonly hasHazards?: boolean | undefined;
 }
 
-/** One thing that a change does, for programs: `create`, `overwrite` or `delete` with a key or a prefix, or a step of an operation. */
+/**
+ * One thing that a change does, for programs: `create`, `overwrite` or `delete` with a key or a prefix, or a step of an
+ * operation.
+ */
 export interface ChangeEffect {
   readonly action: string;
   readonly [detail: string]: unknown;
@@ -57,7 +64,10 @@ export interface ApplyContext extends ChangeControl {
 export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> extends ChangeQuestion {
   /** What `apply` does. Never contains values. */
   readonly effects?: readonly ChangeEffect[];
-  /** True if there is no `apply` because the change is not possible or not safe. That is a failure, unlike having nothing to do. */
+  /**
+   * True if there is no `apply` because the change is not possible or not safe. That is a failure, unlike having
+   * nothing to do.
+   */
   readonly isRefused?: boolean;
   /** The title of its progress: "Deleting keys". */
   readonly task?: string;
@@ -67,8 +77,8 @@ export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> ex
   readonly alternatives?: readonly ClusterChange<Outcome>[];
   readonly override?: ChangeOverride<Outcome> | undefined;
   /**
-   * Checks the conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it finishes the current step,
-   * and the outcome reports how much was done.
+   * Checks the conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it
+   * finishes the current step, and the outcome reports how much was done.
    */
   readonly apply?: (context: ApplyContext) => Promise<Outcome>;
 }
@@ -115,12 +125,10 @@ export function questionOf(target: ChangeTarget, { lines, list, extent, ...texts
   const unnamed = list ? list.count - list.names.length : 0;
   return {
     ...texts,
-    consequences: [
+    consequences: presentItems([
       section(l10n.t('Consequences'), lines),
-      ...(list
-        ? [section(list.title, [...list.names, unnamed > 0 && l10n.t('and {0} more', numberText(unnamed))])]
-        : []),
-    ],
+      list && section(list.title, [...list.names, unnamed > 0 && l10n.t('and {0} more', numberText(unnamed))]),
+    ]),
     mustType: textToType(target, extent),
     typingPrompt: typingPrompt(target, extent),
   };

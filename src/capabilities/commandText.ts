@@ -1,6 +1,7 @@
 /** Writes the command line that runs a capability, for a person to paste. */
 
 import { bytesFromText } from '../core/base/bytes';
+import { presentItems } from '../core/base/collections';
 import { shellWord } from '../core/base/shellWord';
 import { type ConnectionConfiguration, sshHosts } from '../report/connectionConfiguration';
 import { prefixFromInput } from '../report/keyInput';
@@ -53,20 +54,21 @@ export function sourceWords(
       return [`--kube-context=${quoted(kubectl.context)}`, `--kube-namespace=${quoted(kubectl.namespace)}`];
     }
     // Certificates on a remote host are discovered together with its endpoints, so `--endpoints` would prevent that.
-    return [
+    return presentItems([
       ...sshHosts({ ssh }).map(host => `--ssh=${quoted(host)}`),
-      ...(tls?.source ? [] : [`--endpoints=${quoted(endpoints.join(','))}`]),
-    ];
+      !tls?.source && `--endpoints=${quoted(endpoints.join(','))}`,
+    ]);
   }
-  const [logs, snapshots] = file.kind === 'log' ? [[file.path, ...file.logs], file.databases] : [[], [file.path]];
+  const logs = file.kind === 'log' ? [file.path, ...file.logs] : [];
+  const snapshots = file.kind === 'log' ? file.databases : [file.path];
   return [...logs.map(path => `--wal=${quoted(path)}`), ...snapshots.map(path => `--snapshot=${quoted(path)}`)];
 }
 
 const plain = bytesFromText('+-./0123456789:=@ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz');
 
 /**
- * Returns a key as one argument that means the same in every shell. Special bytes are written as `\xff`, which no shell interprets in
- * double quotes.
+ * Returns a key as one argument that means the same in every shell. Special bytes are written as `\xff`, which no shell
+ * interprets in double quotes.
  */
 export function keyWord(key: Uint8Array): string {
   const text = Array.from(key, (byte, at) =>

@@ -1,4 +1,6 @@
-/** What an answer lacks. The runner asks this after each run, so that no capability can forget the gaps of its source. */
+/**
+ * What an answer lacks. The runner asks this after each run, so that no capability can forget the gaps of its source.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
@@ -67,7 +69,10 @@ export class Completeness {
     }
   }
 
-  /** The reasons, as sentences; empty if the answer is complete. Read this after the run: only a read shows missing permissions. */
+  /**
+   * The reasons, as sentences; empty if the answer is complete. Read this after the run: only a read shows missing
+   * permissions.
+   */
   get sentences(): readonly string[] {
     const gaps = this.sources.flatMap((source, index) => {
       const parts = source.readable?.knownParts ?? [];

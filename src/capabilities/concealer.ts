@@ -32,7 +32,8 @@ export class Concealer {
     );
 
   /**
-   * Returns a finished report without copies of the secrets that were hidden in it, and without tokens in the names of keys.
+   * Returns a finished report without copies of the secrets that were hidden in it, and without tokens in the names of
+   * keys.
    * @param asked The input of the agent. The header repeats it, and hiding a part of it would confirm a guess.
    */
   answer<Own extends Button>({ sections, ...header }: ReportView<Own>, asked: unknown): ReportView<Own> {

@@ -4,8 +4,8 @@ import { permittedTexts } from '../report/errors/errorSubject';
 import type { Source } from './source';
 
 /**
- * Adds the user, and the keys that this user can read or write, to `auth.permissionDenied`. Returns any other error unchanged. Never
- * rejects: if the permissions cannot be read, the error does not name them.
+ * Adds the user, and the keys that this user can read or write, to `auth.permissionDenied`. Returns any other error
+ * unchanged. Never rejects: if the permissions cannot be read, the error does not name them.
  */
 export async function explainDenial(error: unknown, source: Source | undefined, signal: AbortSignal): Promise<unknown> {
   if (!hasCode(error, 'auth.permissionDenied') || source?.kind !== 'cluster') {

@@ -1,6 +1,6 @@
 /**
- * The list of all capabilities, by their commands. The command line and the tools for agents loop over it. Each subject is loaded with its
- * first use, so that a command starts quickly.
+ * The list of all capabilities, by their commands. The command line and the tools for agents loop over it. Each subject
+ * is loaded with its first use, so that a command starts quickly.
  */
 import type { AnyCapability } from './capability';
 

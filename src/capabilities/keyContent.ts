@@ -1,4 +1,6 @@
-/** Helpers of the capabilities that read keys: they resolve the revision of an input, and decrypt and conceal values. */
+/**
+ * Helpers of the capabilities that read keys: they resolve the revision of an input, and decrypt and conceal values.
+ */
 import * as l10n from '@vscode/l10n';
 import { concatBytes } from '../core/base/bytes';
 import type { KeyValue } from '../core/base/keyValue';
@@ -57,7 +59,10 @@ export async function readerAt(
   return readerAtRevision(reader, readable);
 }
 
-/** Returns the {@link readableRevision} of a single key, and says if it is a different one. Without a key, returns the given revision. */
+/**
+ * Returns the {@link readableRevision} of a single key, and says if it is a different one. Without a key, returns the
+ * given revision.
+ */
 export async function revisionOfKey(
   reader: KeyspaceReader,
   key: Uint8Array | undefined,
@@ -96,14 +101,19 @@ export async function namedReader(
   return key ? limitedReader(reader, unitedSpans([{ key }])) : reader;
 }
 
-/** Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end hides them. */
+/**
+ * Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end
+ * hides them.
+ */
 export async function readShownContent(keyValue: KeyValue, { decrypt, conceal }: RunContext): Promise<Uint8Array> {
   const { key, value } = keyValue;
   const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : undefined;
   return conceal?.value(key, plaintext ?? value, plaintext !== undefined) ?? plaintext ?? value;
 }
 
-/** Returns a `describeChange` that hides secrets if the front end does. Encrypted values are described by their labels. */
+/**
+ * Returns a `describeChange` that hides secrets if the front end does. Encrypted values are described by their labels.
+ */
 export function describing({ conceal }: RunContext): typeof describeChange {
   return ({ key, before, after }, etcdPrefixes, options) => {
     const [old, current] = [before, after].map(value => value && (conceal?.compared(key, value) ?? value));
@@ -114,7 +124,10 @@ export function describing({ conceal }: RunContext): typeof describeChange {
 /** The maximum number of changed fields in a result. */
 const maxFields = 20;
 
-/** Describes the difference between two stored values. If they are encrypted at rest, it names the changed fields without their values. */
+/**
+ * Describes the difference between two stored values. If they are encrypted at rest, it names the changed fields
+ * without their values.
+ */
 export async function describeWrite(
   key: Uint8Array,
   before: Uint8Array | undefined,
@@ -138,8 +151,8 @@ export const delimiterField = () =>
   field.text(l10n.t("What separates the parts of a key. Several, or any byte: '/ \\x00'. Default: /"), text(16));
 
 /**
- * Says that a directory has further entries after a zero byte, which nobody sees in a key. SeaweedFS stores the files of `docs/` as
- * `docs\x00NAME`. Undefined if there are none.
+ * Says that a directory has further entries after a zero byte, which nobody sees in a key. SeaweedFS stores the files
+ * of `docs/` as `docs\x00NAME`. Undefined if there are none.
  */
 export async function zeroDelimitedText(reader: KeyspaceReader, prefix: Uint8Array): Promise<string | undefined> {
   const name = withoutDelimiter(prefix, delimitersFrom('/'));

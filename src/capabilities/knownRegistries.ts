@@ -11,8 +11,9 @@ import { sourceGaps } from './sourceGaps';
 const searches = new WeakMap<KeyspaceReader, Promise<readonly string[]>>();
 
 /**
- * Returns the prefixes below which API servers keep their objects. Afterwards, they are in `reader.etcdPrefixes`. Searches once per
- * connection, and again after a failure. Of the keys outside of large API servers, it reads only one page of names.
+ * Returns the prefixes below which API servers keep their objects. Afterwards, they are in `reader.etcdPrefixes`.
+ * Searches once per connection, and again after a failure. Of the keys outside of large API servers, it reads only one
+ * page of names.
  * @param reader As `readableReader` or `shownSource` returns it.
  * @throws any error of the reader.
  */
@@ -40,7 +41,9 @@ export async function storesKubernetes(reader: KeyspaceReader): Promise<boolean 
   return result;
 }
 
-/** Returns the key of a namespace for each API server that has one of this name, and whose prefix begins with `prefix`. */
+/**
+ * Returns the key of a namespace for each API server that has one of this name, and whose prefix begins with `prefix`.
+ */
 export async function namespaceKeys(
   reader: KeyspaceReader,
   name: string,
@@ -52,13 +55,19 @@ export async function namespaceKeys(
   return keys.filter((_, index) => results[index]?.count === 1);
 }
 
-/** Returns the prefixes for keys that can be from any of these sources. A source that cannot be searched adds only what is known. */
+/**
+ * Returns the prefixes for keys that can be from any of these sources. A source that cannot be searched adds only what
+ * is known.
+ */
 export async function prefixesOfSources(...sources: readonly Source[]): Promise<Set<string>> {
   await Promise.all(sources.map(({ reader }) => knownRegistries(reader).catch(() => undefined)));
   return prefixesOfBoth(...sources);
 }
 
-/** Adds those of the prefixes to `reader.etcdPrefixes` below which an API server keeps its objects. Ignores errors of the reader. */
+/**
+ * Adds those of the prefixes to `reader.etcdPrefixes` below which an API server keeps its objects. Ignores errors of
+ * the reader.
+ */
 export async function learnRegistries(
   reader: KeyspaceReader,
   prefixes: readonly string[],
@@ -67,7 +76,10 @@ export async function learnRegistries(
   addEtcdPrefixes(reader, await registriesAmong(reader, prefixes, signal).catch(() => []));
 }
 
-/** Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. An incomplete source cannot show that. */
+/**
+ * Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. An incomplete
+ * source cannot show that.
+ */
 export async function lacksNamespace(source: Source, name: string): Promise<boolean> {
   const keys = await namespaceKeys(source.reader, name, '').catch(error => throwUnless(error, 'auth.permissionDenied'));
   return keys?.length === 0 && sourceGaps(source).length === 0;

@@ -1,6 +1,6 @@
 /**
- * The subjects whose commands write, or read a whole keyspace. They load together, because each target of `import()` splits the
- * shared code into more files, and the short commands start faster with fewer.
+ * The subjects whose commands write, or read a whole keyspace. They load together, because each target of `import()`
+ * splits the shared code into more files, and the short commands start faster with fewer.
  */
 export * from './access';
 export * from './backups';

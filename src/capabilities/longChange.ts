@@ -1,4 +1,7 @@
-/** A change of several steps that a person follows and can stop. It has one report for its plan, its progress and its outcome. */
+/**
+ * A change of several steps that a person follows and can stop. It has one report for its plan, its progress and its
+ * outcome.
+ */
 
 import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '../core/base/errors';
@@ -20,7 +23,10 @@ export interface LongChange<Progress, Own extends Button = never> extends Cluste
   readonly plannedAt: number;
   /** The consequences as a few lines, for a dialog, which cannot show the sections of a report. */
   readonly summary: readonly string[];
-  /** Returns the plan, or the state of a run, with the buttons for it. If the change is not possible, the verdict is bad. */
+  /**
+   * Returns the plan, or the state of a run, with the buttons for it. If the change is not possible, the verdict is
+   * bad.
+   */
   view(run?: ChangeRun<Progress>): ChangeView<Own>;
   readonly apply?: (context: ApplyContext & RunObserver<Progress>) => Promise<LongOutcome>;
 }

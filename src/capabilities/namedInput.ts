@@ -12,7 +12,10 @@ import type { Source } from './source';
 
 type Input = Readonly<Record<string, unknown>>;
 
-/** Returns the input with a key in place of a name in its option `prefix`, and the context to run it in. @throws what `resolveName` throws. */
+/**
+ * Returns the input with a key in place of a name in its option `prefix`, and the context to run it in.
+ * @throws what `resolveName` throws.
+ */
 async function withResolvedPrefix<Given extends Input>(
   source: Source,
   input: Given,

@@ -24,7 +24,9 @@ export interface Host {
   readonly signal: AbortSignal;
   /** Receives the part of the work that is done, from 0 to 1. */
   progress(share: number): void;
-  /** Receives a remark as soon as it is known, such as how a name was understood. The answer has them all as `notes`. */
+  /**
+   * Receives a remark as soon as it is known, such as how a name was understood. The answer has them all as `notes`.
+   */
   warn(sentence: string): void;
   /** Opens what an input field of the type `source` names. The front end closes it. */
   openSource(name: string): Promise<Source>;

@@ -18,8 +18,9 @@ export async function areSameClusters(one: Source, other: Source): Promise<boole
 export type ClusterRelation = 'same' | 'different' | 'unknown';
 
 /**
- * Compares the uids of the namespaces `kube-system`, which live as long as their Kubernetes clusters, also if etcd is restored. Without
- * them, compares the ID of the cluster that wrote a log. It says nothing about two live clusters, which users may compare on purpose.
+ * Compares the uids of the namespaces `kube-system`, which live as long as their Kubernetes clusters, also if etcd is
+ * restored. Without them, compares the ID of the cluster that wrote a log. It says nothing about two live clusters,
+ * which users may compare on purpose.
  */
 export async function findRelation(one: Source, other: Source): Promise<ClusterRelation> {
   const hasLog = [one, other].some(({ kind }) => kind === 'wal');

@@ -1,4 +1,6 @@
-/** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
+/**
+ * What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends.
+ */
 
 import type { EtcdReader } from '../core/etcd';
 import type { KeyCache } from '../core/keyspace/cache/keyCache';
@@ -17,15 +19,17 @@ interface CommonSource {
   readonly configuration: ConnectionConfiguration;
   /** Returns only the keys that the user can read, at `revision`. */
   readonly reader: KeyspaceReader;
-  /** The store or the file itself. Unlike `reader`, it fails for a key that the user cannot read, and has the history. */
+  /**
+   * The store or the file itself. Unlike `reader`, it fails for a key that the user cannot read, and has the history.
+   */
   readonly wholeReader: KeyspaceReader;
   /** The prefixes of its API servers, as far as they are known. `knownRegistries` searches for them. */
   readonly etcdPrefixes: Set<string> | undefined;
   /** Set if `reader` returns the keys of an earlier revision. */
   readonly revision?: bigint | undefined;
   /**
-   * Counts how often the cluster of this connection turned out to be restored or replaced. A cluster uses its revisions again after that,
-   * so compare them only within one generation.
+   * Counts how often the cluster of this connection turned out to be restored or replaced. A cluster uses its revisions
+   * again after that, so compare them only within one generation.
    */
   readonly generation?: number | undefined;
   /** What earlier runs have read of this source. Only a front end that stays connected has it. */
@@ -62,20 +66,23 @@ export interface WalSource extends CommonFileSource {
 }
 
 /**
- * Why a snapshot differs from what the server saved, although its keys can be read: `cutOff` if it ends before its database does,
- * `wrongDigest` if its content does not match the SHA-256 digest at its end, `extended` if something was appended.
+ * Why a snapshot differs from what the server saved, although its keys can be read: `cutOff` if it ends before its
+ * database does, `wrongDigest` if its content does not match the SHA-256 digest at its end, `extended` if something was
+ * appended.
  */
 export type Corruption = 'cutOff' | 'wrongDigest' | 'extended';
 
 /**
- * What happened to a file after it was opened. `shorter` and `written` are changes of its content. `replaced` and `deleted` affect only
- * its name: the original file can still be read as long as it stays open.
+ * What happened to a file after it was opened. `shorter` and `written` are changes of its content. `replaced` and
+ * `deleted` affect only its name: the original file can still be read as long as it stays open.
  */
 export type FileChange = 'written' | 'shorter' | 'replaced' | 'deleted';
 
 /** The keys of a snapshot can be read before the file is checked, so these fields can change while it is open. */
 export interface SnapshotIntegrity {
-  /** Resolves when `corruption` is known. In VS Code, it never rejects. Elsewhere, it does if the file cannot be read. */
+  /**
+   * Resolves when `corruption` is known. In VS Code, it never rejects. Elsewhere, it does if the file cannot be read.
+   */
   readonly checked?: Promise<void>;
   readonly corruption?: Corruption | undefined;
   /** True if the file was not compared with its digest, so that `corruption` can be missing. */

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../core/base/collections';
 import { gapText } from '../report/foundObjects';
 import { numberText } from '../report/messageText';
 import type { ReportView } from '../report/reportView';
@@ -19,7 +20,9 @@ export interface SourceFacts {
   readonly mayBeStale?: true;
 }
 
-/** Returns the facts of a source for a result. Call it after reading, because only a read reveals missing permissions. */
+/**
+ * Returns the facts of a source for a result. Call it after reading, because only a read reveals missing permissions.
+ */
 export function sourceFacts(source: Source, revision: bigint): SourceFacts {
   const [gap] = sourceGaps(source, revision);
   return {
@@ -45,12 +48,12 @@ export function sourceHeader({
   mayBeStale,
 }: SourceFacts): Pick<ReportView, 'facts' | 'notice' | 'actions'> {
   return {
-    facts: [
+    facts: presentItems([
       name,
       l10n.t('revision {0}', numberText(revision)),
-      ...(isDigestSkipped ? [l10n.t('digest not checked')] : []),
-      ...(mayBeStale ? [l10n.t('possibly stale')] : []),
-    ],
+      isDigestSkipped && l10n.t('digest not checked'),
+      mayBeStale && l10n.t('possibly stale'),
+    ]),
     ...(gap && { notice: [gapText(gap)] }),
     actions: [],
   };

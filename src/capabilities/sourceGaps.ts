@@ -1,4 +1,7 @@
-/** What is known about the completeness of a source. No answer is better than its source, so every report names these gaps. */
+/**
+ * What is known about the completeness of a source. No answer is better than its source, so every report names these
+ * gaps.
+ */
 
 import { emptyBytes } from '../core/base/bytes';
 import { prefixRange } from '../core/base/keyValue';

@@ -21,8 +21,8 @@ export type ChangeTarget = Pick<ConnectionConfiguration, 'name' | 'production'>;
 const maxByClick = 10;
 
 /**
- * Returns what the user must type before a change: the name of the connection, or the prefix whose keys are deleted. Undefined if a click
- * is enough. This is the only rule for all commands that write to a cluster.
+ * Returns what the user must type before a change: the name of the connection, or the prefix whose keys are deleted.
+ * Undefined if a click is enough. This is the only rule for all commands that write to a cluster.
  */
 export function textToType({ name, production }: ChangeTarget, extent: ChangeExtent = {}): string | undefined {
   const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;

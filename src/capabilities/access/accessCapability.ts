@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
 import type { Access, KeyPermission } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
@@ -28,7 +29,9 @@ export interface AccessReport {
   readonly name: string;
   readonly access: Access;
   readonly canChange: boolean;
-  /** True after a change that invalidates the password of this connection, so that the report could not be read again. */
+  /**
+   * True after a change that invalidates the password of this connection, so that the report could not be read again.
+   */
   readonly isOutdated?: boolean;
   /** The key that was asked about. */
   readonly key: Uint8Array | undefined;
@@ -124,7 +127,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
     { title: l10n.t('Users'), cell: ({ role }) => namesText(usersOf(access, role)) },
   ];
   const ofRoot = { role: root, key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), canRead: true, canWrite: true };
-  const covering = [...(isComplete ? [ofRoot] : []), ...grants].filter(grant => key && isInRange(key, grant));
+  const covering = presentItems([isComplete && ofRoot, ...grants]).filter(grant => key && isInRange(key, grant));
   const emptyRoles = [...roles].flatMap(([role, own]) => (own.length === 0 && role !== root ? [role] : []));
   const finding = {
     level: 'warning',
@@ -138,7 +141,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
   } as const;
   return {
     title: l10n.t('Access'),
-    facts: [name, ...(isEnabled && self !== undefined ? [l10n.t('signed in as {0}', shortened(self))] : [])],
+    facts: presentItems([name, isEnabled && self !== undefined && l10n.t('signed in as {0}', shortened(self))]),
     ...(isOutdated && {
       notice: [
         l10n.t('This is the state before your change. To see the new one, sign in with the new password and refresh.'),
@@ -146,9 +149,9 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
     }),
     verdict: decideVerdict(access, surprising),
     verdictActions: offeredActions([canChange && !isEnabled, 'enable', l10n.t('Enable Authentication…')]),
-    sections: [
-      ...(key ? [table(l10n.t('Permissions that cover {0}', quoted(key)), covering, grantColumns)] : []),
-      ...(surprising > 0 ? [{ title: l10n.t('Findings'), findings: [finding] }] : []),
+    sections: presentItems([
+      key && table(l10n.t('Permissions that cover {0}', quoted(key)), covering, grantColumns),
+      surprising > 0 && { title: l10n.t('Findings'), findings: [finding] },
       table(
         l10n.t('Users'),
         [...users],
@@ -163,8 +166,8 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
         label: l10n.t('Revoke…'),
         [about]: grant,
       })),
-      ...(emptyRoles.length > 0 ? [{ title: l10n.t('Roles Without Permissions'), text: [namesText(emptyRoles)] }] : []),
-    ],
+      emptyRoles.length > 0 && { title: l10n.t('Roles Without Permissions'), text: [namesText(emptyRoles)] },
+    ]),
     actions: [
       { id: 'key', label: l10n.t('Check a Key…') },
       ...offeredActions(

@@ -1,4 +1,7 @@
-/** Changes of users, roles and authentication. etcd has no transactions for them, so each is planned again right before it is written. */
+/**
+ * Changes of users, roles and authentication. etcd has no transactions for them, so each is planned again right before
+ * it is written.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes, equalBytes } from '../../core/base/bytes';
@@ -180,7 +183,8 @@ export const grantCapability = accessChange(
     if (former.length > 0 && former.every(each => rightsText(each) === words.rights)) {
       return noChange(l10n.t('The role {role} can already {rights} {keys}.', words));
     }
-    // etcd replaces only the first permission with this key, and otherwise adds a second one for the range (server/auth/store.go).
+    // etcd replaces only the first permission with this key, and otherwise adds a second one for the range
+    // (server/auth/store.go).
     const isAmbiguous = former.length > 0 && (own ?? []).filter(({ key }) => equalBytes(key, range.key)).length > 1;
     return {
       question: l10n.t('Let the role {role} {rights} {keys}?', words),
@@ -210,7 +214,8 @@ export const revokeCapability = accessChange(
     const { role } = input;
     const range = rangeOf(input);
     const words = { role: name(role), keys: rangeText(range) };
-    // This is a refusal and not "nothing to do": otherwise, a mistyped range would exit with 0 and leave the access in place.
+    // This is a refusal and not "nothing to do": otherwise, a mistyped range would exit with 0 and leave the access in
+    // place.
     if (!access.roles.get(role)?.some(each => isSameRange(each, range))) {
       return refusedChange(l10n.t('The role {role} has no permission for exactly {keys}.', words));
     }
@@ -476,8 +481,8 @@ export const enableCapability = accessChange(
       isDrastic: true,
       done: l10n.t('Authentication is enabled, and root can sign in.'),
       steps: password => [
-        // root is created again, because its password cannot be tested while authentication is disabled, and a user that was added without
-        // a password cannot get one.
+        // root is created again, because its password cannot be tested while authentication is disabled, and a user
+        // that was added without a password cannot get one.
         users.has(root) && { kind: 'UserDelete', user: root },
         { kind: 'UserAdd', user: root, password },
         !roles.has(root) && { kind: 'RoleAdd', role: root },

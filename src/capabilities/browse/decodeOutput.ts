@@ -21,8 +21,8 @@ export interface DecodedOutput {
 }
 
 /**
- * Decodes what `etcdctl get` prints: its JSON, or one value with or without the line of its key and the line end after it, also through
- * `hexdump -C`.
+ * Decodes what `etcdctl get` prints: its JSON, or one value with or without the line of its key and the line end after
+ * it, also through `hexdump -C`.
  * @param decrypt AES-GCM and KMS require the key.
  * @throws EtcdscopeError `encryption.locked` for a single value.
  */
@@ -56,7 +56,8 @@ async function decodeValueOutput(
 ): Promise<DecodedOutput> {
   const keyLine =
     /^\/\S+\r?\n(?=k8s[\0:]|\{"|apiVersion:|\xd9\xd9\xf7)/.exec(output.toString('latin1', 0, maxKeyLine))?.[0] ?? '';
-  const [key, whole] = [bytesFromText(keyLine.trimEnd()), output.subarray(keyLine.length)];
+  const key = bytesFromText(keyLine.trimEnd());
+  const whole = output.subarray(keyLine.length);
   // A terminal has then also changed each byte of a binary value that looks like a line end.
   if (keyLine.endsWith('\r\n') && !/^[{a]/.test(whole.toString('latin1', 0, 1))) {
     return { text: '', problem: 'notWhole' };

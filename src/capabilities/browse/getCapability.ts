@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError, throwUnless } from '../../core/base/errors';
 import { type KeyValue, leaseText, prefixRange } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
@@ -57,7 +58,10 @@ export interface ReadValue {
   readonly size: number;
   readonly encryption?: AtRestNames;
   readonly content: DecodedValue;
-  /** The content as `put` takes it: an object of Kubernetes as YAML, any other text as it is. Other bytes are a hex dump in comments. */
+  /**
+   * The content as `put` takes it: an object of Kubernetes as YAML, any other text as it is. Other bytes are a hex dump
+   * in comments.
+   */
   readonly text: string;
   /** False for the keys of other programs, whose encryption cannot be recognized. */
   readonly isObject: boolean;
@@ -94,7 +98,8 @@ async function readValue(
   input: Input,
   context: RunContext,
 ): Promise<ReadValue> {
-  const [{ key }, { reader }] = [stored, source];
+  const { key } = stored;
+  const { reader } = source;
   const value = await readShownContent(stored, context);
   const content = decodeContent(key, value, reader.etcdPrefixes);
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
@@ -222,7 +227,10 @@ async function* streamTables(
   yield* formatObjectTables(result);
 }
 
-/** Returns the request for a table with the one object that the input names. @throws EtcdscopeError `input.notOneObject`. */
+/**
+ * Returns the request for a table with the one object that the input names.
+ * @throws EtcdscopeError `input.notOneObject`.
+ */
 function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector }: Input): TableRequest {
   const key = keyFromInput(name);
   if (describeRegistryKey(key, etcdPrefixes)?.name === undefined) {
@@ -308,7 +316,8 @@ async function* streamList(
   const reader = await readerAt(source.reader, input.at, context);
   const { directories, selector } = tableRequest(input, named);
   const isJson = format === 'json';
-  let [count, omitted] = [0, 0];
+  let count = 0;
+  let omitted = 0;
   yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
   for await (const { keyValues, revision } of walkValues(reader, directories, { signal: context.signal })) {
     for (const stored of keyValues) {
@@ -358,14 +367,14 @@ function valueView({ source, keyValue, size, encryption, content, text, isObject
   const { key, createRevision, modRevision, version, lease } = keyValue;
   const isLocked = isEncryptedAtRest(content.value);
   const label = encryption && [encryption.provider, encryption.version, encryption.keyName].map(nameText).join(' ');
-  const rows = [
+  const rows = presentItems([
     [l10n.t('Size'), bytesText(size)],
     [l10n.t('Created at revision'), numberText(createRevision)],
     [l10n.t('Last written at revision'), numberText(modRevision)],
-    ...(version === 0n ? [] : [[l10n.t('Writes'), numberText(version)]]),
-    ...(lease === 0n ? [] : [[l10n.t('Lease'), leaseText(lease)]]),
-    ...(label || isObject ? [[l10n.t('Encrypted at rest'), label ?? l10n.t('no')]] : []),
-  ];
+    version !== 0n && [l10n.t('Writes'), numberText(version)],
+    lease !== 0n && [l10n.t('Lease'), leaseText(lease)],
+    label || isObject ? [l10n.t('Encrypted at rest'), label ?? l10n.t('no')] : undefined,
+  ]);
   return {
     ...sourceHeader(source),
     title: l10n.t('Key'),
@@ -374,10 +383,10 @@ function valueView({ source, keyValue, size, encryption, content, text, isObject
       sentence: keyText(key),
       detail: describeContent(content),
     },
-    sections: [
+    sections: presentItems([
       { title: l10n.t('Details'), table: { rows: rows.map(row => row.map(cell => [cell])) } },
-      ...(isLocked ? [] : [{ title: l10n.t('Value'), commands: [text.trimEnd()] }]),
-    ],
+      !isLocked && { title: l10n.t('Value'), commands: [text.trimEnd()] },
+    ]),
   };
 }
 

@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../core/base/collections';
+import { getOrCreate, presentItems } from '../../core/base/collections';
 import { nextKey, prefixRange } from '../../core/base/keyValue';
 import type { ObjectCells } from '../../core/inspection/objectCells';
 import { mapPages } from '../../core/inspection/threads/valueMapper';
@@ -129,11 +129,8 @@ export interface ArrangedColumns {
 }
 
 export function arrangeColumns({ columns, hidesName }: ObjectRows, hasNamespaces: boolean): ArrangedColumns {
-  const arrange = (namespace: string, name: string, others: readonly string[]) => [
-    ...(hasNamespaces ? [namespace] : []),
-    ...(hidesName ? [] : [name]),
-    ...others,
-  ];
+  const arrange = (namespace: string, name: string, others: readonly string[]) =>
+    presentItems([hasNamespaces && namespace, !hidesName && name, ...others]);
   const titles = columns.map(({ title }) => title);
   return {
     head: arrange('NAMESPACE', 'NAME', titles),
@@ -144,7 +141,10 @@ export function arrangeColumns({ columns, hidesName }: ObjectRows, hasNamespaces
   };
 }
 
-/** Returns from when the ages in a file or at an earlier revision count, if that is known. @throws any error of the reader. */
+/**
+ * Returns from when the ages in a file or at an earlier revision count, if that is known.
+ * @throws any error of the reader.
+ */
 export async function findAgeTime(
   source: Source,
   reader: KeyspaceReader,

@@ -23,7 +23,8 @@ export function readEtcdctlJson(output: Buffer): readonly Pick<KeyValue, 'key' |
 const dumpLine = /^([\da-f]{8})((?: {1,2}[\da-f]{2}){0,16})(?: +\|.*)?$/;
 
 /**
- * Returns the bytes in the output of `hexdump -C`, with which Kubernetes' documentation checks encryption; undefined for any other input.
+ * Returns the bytes in the output of `hexdump -C`, with which Kubernetes' documentation checks encryption; undefined
+ * for any other input.
  * @param maxBytes A line with `*` repeats the one before it up to any offset.
  */
 export function readHexDump(output: Buffer, maxBytes: number): Buffer | undefined {

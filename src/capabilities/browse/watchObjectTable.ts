@@ -29,9 +29,10 @@ type Selected = ObjectCells | undefined;
 const maxWaitingChanges = 10_000;
 
 /**
- * Yields text until the signal of the context fires. A deleted object, and one that no longer matches the selector, is printed once
- * more with its last cells. If those were not seen, a warning names it instead.
- * @throws EtcdscopeError `input.cannotWatch`, `cluster.replaced`, and the errors of the first read. Later ones are warnings.
+ * Yields text until the signal of the context fires. A deleted object, and one that no longer matches the selector, is
+ * printed once more with its last cells. If those were not seen, a warning names it instead.
+ * @throws EtcdscopeError `input.cannotWatch`, `cluster.replaced`, and the errors of the first read. Later ones are
+ * warnings.
  */
 export async function* watchObjectTable(
   source: Source,
@@ -86,7 +87,10 @@ export async function* watchObjectTable(
   }
 }
 
-/** Yields all rows once they are read, and then their changes; none if only the freshness has changed. Disposes the rows at its end. */
+/**
+ * Yields all rows once they are read, and then their changes; none if only the freshness has changed. Disposes the rows
+ * at its end.
+ */
 async function* takeChanges(
   live: LiveRows<Selected>,
   scope: LiveScope,

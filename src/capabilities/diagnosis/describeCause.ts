@@ -1,5 +1,7 @@
 /** Puts a cause or a symptom into words, for a diagnosis and for a repair. */
+
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
 import { areOutvoted } from '../../core/diagnosis/membership';
@@ -59,7 +61,7 @@ export function describeCause(diagnosis: Diagnosis, cause: Finding) {
     ...text,
     meaning: [describeDefect(wordsOf(diagnosis, cause)), text.meaning].filter(Boolean).join(' '),
     remedy: [text.remedy, change && untriedText(change.node.system)].filter(Boolean).join(' '),
-    commands: [...printSteps(steps, run), ...(commands.length > 0 ? [commands.join('\n')] : [])],
+    commands: presentItems([...printSteps(steps, run), commands.length > 0 && commands.join('\n')]),
     alternative:
       alternative && printSteps(alternative.steps, run).map(block => `${comment(alternative.condition)}\n${block}`),
     title: cause.certainty === 'likely' ? l10n.t('Probably: {0}', text.title) : text.title,

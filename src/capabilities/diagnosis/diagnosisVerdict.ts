@@ -63,7 +63,10 @@ export function worstSymptom({ cluster, symptoms }: Diagnosis): Finding<SymptomI
   return (bad[0]?.id === 'member-down' ? end : undefined) ?? bad[0] ?? symptoms[0];
 }
 
-/** Returns the stalls that have ended, if nothing else is wrong. They are then probably why somebody has collected the logs. */
+/**
+ * Returns the stalls that have ended, if nothing else is wrong. They are then probably why somebody has collected the
+ * logs.
+ */
 export function findOnlyStall({ cluster, causes, symptoms, remarks }: Diagnosis): Finding<RemarkId> | undefined {
   const stall = causes.length + symptoms.length === 0 ? remarks.find(({ id }) => id === 'past-stall') : undefined;
   // Any outage leaves slow requests behind. Beside members that answer, only a disk that stalls is worth the headline.

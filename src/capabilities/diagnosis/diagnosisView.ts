@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Evidence } from '../../core/diagnosis/evidence';
@@ -92,7 +93,10 @@ function quoteLines(lines: readonly Evidence[]): Pick<ReportFinding<DiagnosisBut
 /** The errors that an answer shows without `--all`. */
 const maxShownErrors = 5;
 
-/** Returns the sections for the first errors, and for the others. Beside members that answer and have no fault, all are history. */
+/**
+ * Returns the sections for the first errors, and for the others. Beside members that answer and have no fault, all are
+ * history.
+ */
 function listErrorSections({ cluster, causes, symptoms, errors }: Diagnosis) {
   const count = cluster.main && causes.length + symptoms.length === 0 ? 0 : maxShownErrors;
   const lines = errors.map(line =>
@@ -147,11 +151,11 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     if (isRepaired) {
       byHand.items.push([remedy]);
     }
-    const paragraphs = [
-      ...(meaning ? [{ text: [meaning] }] : []),
+    const paragraphs = presentItems([
+      meaning ? { text: [meaning] } : undefined,
       { label: l10n.t('What loses data'), text: [danger] },
       { label: l10n.t('What to do'), text: [isRepaired ? pointAtOffer(repair, offer) : remedy] },
-    ];
+    ]);
     // The verdict has the title of a single cause.
     const heading = causes.length === 1 && title === verdict.sentence ? l10n.t('What shows it') : title;
     return {
@@ -241,7 +245,7 @@ function fitToScreen(
 function shortPlaceText(line: Evidence): string {
   const [first = '', ...rest] = placeText(line).split('/');
   const isLocal = /^(?:|[A-Za-z]:)$/.test(first);
-  return (isLocal ? rest.slice(-3) : [first, ...(rest.length > 2 ? ['…'] : []), ...rest.slice(-2)]).join('/');
+  return (isLocal ? rest.slice(-3) : presentItems([first, rest.length > 2 && '…', ...rest.slice(-2)])).join('/');
 }
 
 function planAction(plan: NonNullable<Remedy['plan']>): ReportAction<DiagnosisButton> {

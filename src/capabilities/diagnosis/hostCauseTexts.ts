@@ -1,6 +1,7 @@
 /** Causes outside of the data: settings, the machine, the network and certificates. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { shellWord } from '../../core/base/shellWord';
 import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
@@ -69,7 +70,7 @@ export const hostCauseTexts = {
       const renamed = known.flatMap(({ replacement, setting }) =>
         replacement && setting && !replacement.includes('=') ? [[replacement, setting.value] as const] : [],
       );
-      const removed = [...(subject ? [subject] : []), ...known.map(({ name }) => name)].map(
+      const removed = presentItems([subject || undefined, ...known.map(({ name }) => name)]).map(
         name => [name, null] as const,
       );
       const merged =
@@ -89,7 +90,7 @@ export const hostCauseTexts = {
           ({ form, name }) => form === 'flag' && all.some(other => other.form === 'variable' && other.name === name),
         )
         .map(({ name }) => name);
-      const flags = [...both, ...(subject ? [flagName(subject)] : [])];
+      const flags = presentItems([...both, subject ? flagName(subject) : undefined]);
       return changeFlags(node, Object.fromEntries(flags.map(name => [name, null] as const)));
     }),
   }),
@@ -333,10 +334,8 @@ export const hostCauseTexts = {
     ),
     steps: inspect((_, member) =>
       ['', 'peer-'].flatMap(side => {
-        const [certificate, key] = [
-          inferFlag(cluster, member, `${side}cert-file`) ?? (side ? '' : 'CERTIFICATE'),
-          inferFlag(cluster, member, `${side}key-file`) ?? 'KEY',
-        ];
+        const certificate = inferFlag(cluster, member, `${side}cert-file`) ?? (side ? '' : 'CERTIFICATE');
+        const key = inferFlag(cluster, member, `${side}key-file`) ?? 'KEY';
         return certificate && key
           ? [
               `cmp <(openssl x509 -in ${shellWord(certificate)} -noout -pubkey) <(openssl pkey -in ${shellWord(key)} -pubout)`,

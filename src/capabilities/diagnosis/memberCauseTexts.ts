@@ -42,7 +42,10 @@ const replaced =
     ...replace(words.cluster, words.members, words.causes),
   });
 
-/** A restore sets the applied index to the number of members, and keeps the revision. Otherwise, each revision takes an entry. */
+/**
+ * A restore sets the applied index to the number of members, and keeps the revision. Otherwise, each revision takes an
+ * entry.
+ */
 function hasRestoredDatabase({ files }: Member): boolean {
   return files.some(({ directory }) => {
     const database = typeof directory?.database === 'object' ? directory.database : undefined;
@@ -193,7 +196,8 @@ export const memberCauseTexts = {
     const danger = l10n.t(
       'Do not start it with the state new, which makes a second cluster. Do not empty a member that runs.',
     );
-    const [own, listed] = [first && ownPeerUrl(first), first?.listedUrl];
+    const own = first && ownPeerUrl(first);
+    const listed = first?.listedUrl;
     if (own === undefined || listed === undefined || own === listed) {
       return {
         title: l10n.t('{0} cannot join: its --initial-cluster differs from the member list', names),

@@ -1,6 +1,7 @@
 /** The one thing that a diagnosis without a cause asks for. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { isLoopback } from '../../core/base/loopback';
 import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
@@ -42,8 +43,8 @@ const settled: readonly SymptomId[] = [
 const areasOfData: readonly (CodeArea | undefined)[] = ['database', 'log', 'raft', 'server'];
 
 /**
- * Returns true for a split of the cluster that only one log shows. A member that was restored alone, or started with --force-new-cluster,
- * blames the others in the same words.
+ * Returns true for a split of the cluster that only one log shows. A member that was restored alone, or started with
+ * --force-new-cluster, blames the others in the same words.
  */
 export function isOneSided({ members, main }: Cluster, cause: Finding): boolean {
   const isSplit =
@@ -146,7 +147,10 @@ function requestNodes(cluster: Cluster, open: readonly OpenFinding[]): NextReque
   const ofPrograms = addressed.length > 0 || inferSetup(cluster, undefined).system === 'other' ? addressed : logging;
   const known = members.length > 0 ? members.map(findHost) : ofPrograms;
   const hosts = [...new Set(known.filter(isHost))];
-  const options = [...hosts.map(shellWord), ...(known.length > 0 && known.every(isHost) ? [] : [blanks.host])];
+  const options = presentItems([
+    ...hosts.map(shellWord),
+    known.length > 0 && known.every(isHost) ? undefined : blanks.host,
+  ]);
   return {
     id: 'nodes',
     sentence: l10n.t('Diagnose all nodes of etcd together, with --ssh for each'),

@@ -2,6 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { findRepeatedLoopback } from '../../core/base/loopback';
 import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
@@ -235,7 +236,9 @@ export function moveToNewAddress(cluster: Cluster, member: Member, from: string)
   ];
 }
 
-/** Returns the steps that renew all certificates, because those of the API server and of kubectl expire on the same day. */
+/**
+ * Returns the steps that renew all certificates, because those of the API server and of kubectl expire on the same day.
+ */
 export function renewCertificates(cluster: Cluster): readonly NodeStep[] {
   return (cluster.members.length > 0 ? cluster.members : [undefined]).flatMap(member => {
     const node = inferSetup(cluster, member);
@@ -244,7 +247,10 @@ export function renewCertificates(cluster: Cluster): readonly NodeStep[] {
   });
 }
 
-/** Returns the steps that issue certificates again, or else show them. `roles` are those of `FoundCertificate`, with commas. */
+/**
+ * Returns the steps that issue certificates again, or else show them. `roles` are those of `FoundCertificate`, with
+ * commas.
+ */
 export function reissue(cluster: Cluster, member: Member | undefined, roles = ''): readonly NodeStep[] {
   const node = inferSetup(cluster, member);
   const chosen = (['server', 'peer', 'client', 'healthcheck'] as const).filter(role =>
@@ -271,11 +277,11 @@ export function freeSpace(cluster: Cluster, hasRoom: boolean): readonly NodeStep
   if (!hasRoom && findRepeatedLoopback(through).size > 0) {
     return freeSpaceOnEachNode(cluster, all);
   }
-  return [
+  return presentItems([
     ...withTools(node),
-    ...(hasRoom ? [] : [{ kind: 'freeSpace', node, through } as const]),
+    !hasRoom && ({ kind: 'freeSpace', node, through } as const),
     { kind: 'disarmAlarms', node },
-  ];
+  ]);
 }
 
 /** For members that listen only on their own nodes. */
@@ -293,7 +299,9 @@ export function peerAddressOf(member: Member): readonly [host: string, port: num
   return [hostOf(url), peerPortOf(url)];
 }
 
-/** Returns a command of etcdscope for the cluster, with the way to a member that serves if that was reached through ssh. */
+/**
+ * Returns a command of etcdscope for the cluster, with the way to a member that serves if that was reached through ssh.
+ */
 export function writeClusterCommand({ members }: Cluster, words: string): string {
   const host = members.find(({ answer, node }) => answer?.hasLeader && node?.sshHost)?.node?.sshHost;
   return host ? `etcdscope ${words} --ssh ${shellWord(host)}` : `etcdscope ${words}`;

@@ -1,5 +1,7 @@
 /** Says which files and members a diagnosis could not use. */
+
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { hasCode } from '../../core/base/errors';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { type Evidence, factIn } from '../../core/diagnosis/evidence';
@@ -26,7 +28,10 @@ export function reasonText(error: unknown): string {
     .join(' ');
 }
 
-/** Returns a sentence for each member that could not be asked and each file that could not be read, and one for all unrelated files. */
+/**
+ * Returns a sentence for each member that could not be asked and each file that could not be read, and one for all
+ * unrelated files.
+ */
 export function unreadLines({ unread: all, cluster }: Diagnosis): readonly string[] {
   // A machine that was reset is a cause.
   const unread = all.filter(
@@ -42,14 +47,13 @@ export function unreadLines({ unread: all, cluster }: Diagnosis): readonly strin
   const unasked = cluster.files.flatMap(({ name, inquiry }) =>
     inquiry?.error ? `${placeText(factIn(name))}: ${reasonText(inquiry.error)}` : [],
   );
-  return [
+  return presentItems([
     ...unasked,
     ...lines,
     ...andMore(listed.length - lines.length),
-    ...(unrelated.length > 1
-      ? [l10n.t('{0} files have nothing about etcd that etcdscope knows.', numberText(unrelated.length))]
-      : []),
-  ];
+    unrelated.length > 1 &&
+      l10n.t('{0} files have nothing about etcd that etcdscope knows.', numberText(unrelated.length)),
+  ]);
 }
 
 function isUnrelated(reason: UnreadReason): boolean {

@@ -173,7 +173,8 @@ interface Manifests extends ReadObjects {
 
 /**
  * Returns the key of a Namespace object.
- * @throws EtcdscopeError `key.notFound`; `input.severalRegistries` if several API servers have a namespace of this name.
+ * @throws EtcdscopeError `key.notFound`; `input.severalRegistries` if several API servers have a namespace of this
+ * name.
  */
 async function namespaceKey(reader: KeyspaceReader, name: string, prefix: string): Promise<Uint8Array> {
   const [key, other] = await namespaceKeys(reader, name, prefix);

@@ -19,7 +19,9 @@ export interface ManifestOrigin {
   readonly gaps?: readonly string[] | undefined;
 }
 
-/** Returns the comments at the start of the file: where the objects come from, what is missing, and how to apply them. */
+/**
+ * Returns the comments at the start of the file: where the objects come from, what is missing, and how to apply them.
+ */
 export function headerOf(
   list: ManifestList,
   { connection, revision, hasSecrets, withoutValue, gaps = [] }: ManifestOrigin,

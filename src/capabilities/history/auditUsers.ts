@@ -21,7 +21,8 @@ export async function usersOf(
   context.completeness?.omit(...auditGaps(context));
   const byId = groupBy(entries ?? [], idOfEntry);
   const users = entries ? writes.map(write => findUser(byId, write, etcdPrefixes)) : [];
-  // A request makes one change. If that has recorded its writer, a direct write just after it is not from the same request.
+  // A request makes one change. If that has recorded its writer, a direct write just after it is not from the same
+  // request.
   const taken = new Set(users.flatMap((user, at) => (writes[at]?.writer && user?.time) || []));
   return users.map((user, at) =>
     writes[at]?.action === 'changed' && !writes[at].writer && taken.has(user?.time ?? 0) ? undefined : user,

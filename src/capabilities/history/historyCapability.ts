@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import type { ShapeType } from '../../core/base/shape';
 import type { HistoryEnd } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
@@ -198,7 +199,8 @@ async function openSubject({ key, from }: ShapeType<typeof input>, context: RunC
 }
 
 /**
- * An object that was written directly to etcd, as by a restore, still names the writer and the time of an earlier write.
+ * An object that was written directly to etcd, as by a restore, still names the writer and the time of an earlier
+ * write.
  * @param rows Newest first.
  */
 function correctOrigins({ store }: Source, rows: readonly RevisionRow[]): void {
@@ -233,16 +235,14 @@ function historyReport(history: History, medium?: Medium): ReportView<HistoryBut
     verdict: {
       level: 'information',
       sentence: describeRevisionCount(key, writes.total),
-      detail: [
+      detail: presentItems([
         ...notes,
-        ...(statusWrites > 0
-          ? [l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites))]
-          : []),
-        ...(writes.total === 0 && end === 'limit'
-          ? [l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')]
-          : []),
+        statusWrites > 0 && l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites)),
+        writes.total === 0 &&
+          end === 'limit' &&
+          l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.'),
         ends[end],
-      ]
+      ])
         .join(' ')
         .trim(),
     },

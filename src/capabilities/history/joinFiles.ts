@@ -1,4 +1,6 @@
-/** Completes the writes of a key with those that snapshots and write-ahead logs have. History and blame both use this. */
+/**
+ * Completes the writes of a key with those that snapshots and write-ahead logs have. History and blame both use this.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../core/base/bytes';
@@ -30,12 +32,16 @@ export interface UnusedFiles {
   readonly unreadable: readonly string[];
 }
 
-/** The maximum number of values to compare for each file. Two histories differ in their last common revisions, if at all. */
+/**
+ * The maximum number of values to compare for each file. Two histories differ in their last common revisions, if at
+ * all.
+ */
 const maxCompared = 8;
 
 /**
- * Returns the writes of all sources, the oldest first. Ignores files that are not known to belong to the same cluster. After a restore, a
- * cluster uses its revisions again for different writes, so a file from before is only used if it agrees with the source.
+ * Returns the writes of all sources, the oldest first. Ignores files that are not known to belong to the same cluster.
+ * After a restore, a cluster uses its revisions again for different writes, so a file from before is only used if it
+ * agrees with the source.
  * @throws EtcdscopeError `cancelled`.
  */
 export async function joinFiles<Write extends RecordedWrite>(
@@ -45,7 +51,8 @@ export async function joinFiles<Write extends RecordedWrite>(
   signal: AbortSignal | undefined,
 ): Promise<UnusedFiles & { readonly writes: readonly Write[] }> {
   const byRevision = new Map(own.writes.map(write => [write.modRevision, write]));
-  const [disagreeing, unreadable]: [string[], string[]] = [[], []];
+  const disagreeing: string[] = [];
+  const unreadable: string[] = [];
   for (const file of files) {
     try {
       const writes = await read(file);
@@ -80,7 +87,9 @@ export function unusedFileNotes({ disagreeing, unreadable }: UnusedFiles): reado
 
 const byModRevision = (a: RecordedWrite, b: RecordedWrite) => Number(a.modRevision - b.modRevision);
 
-/** Returns true if the source itself would have this write. A cluster also has every write that is newer than a file. */
+/**
+ * Returns true if the source itself would have this write. A cluster also has every write that is newer than a file.
+ */
 function isCovered({ modRevision }: RecordedWrite, { source, covers: [first, last] }: OwnWrites<unknown>): boolean {
   return modRevision >= first && (modRevision <= last || source.kind === 'cluster');
 }

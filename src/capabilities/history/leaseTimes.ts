@@ -1,7 +1,7 @@
 /**
- * Relates revisions and times by the Leases of Kubernetes. Use `revisionTimes.ts`, which also knows other times. Kubernetes renews its Leases
- * every few seconds (coordination.k8s.io/v1, spec.renewTime): the state of a Lease at a revision shows the time of that revision, with the
- * precision of one renewal.
+ * Relates revisions and times by the Leases of Kubernetes. Use `revisionTimes.ts`, which also knows other times.
+ * Kubernetes renews its Leases every few seconds (coordination.k8s.io/v1, spec.renewTime): the state of a Lease at a
+ * revision shows the time of that revision, with the precision of one renewal.
  */
 import { bytesFromText } from '../../core/base/bytes';
 import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
@@ -12,11 +12,17 @@ import { timeAt } from '../../core/kubernetes/json';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';
 import { knownRegistries } from '../knownRegistries';
 
-/** The maximum number of Leases that are read to find the most recent renewal. Each node has one, so there can be thousands. */
+/**
+ * The maximum number of Leases that are read to find the most recent renewal. Each node has one, so there can be
+ * thousands.
+ */
 const maxLeases = 500;
 /** The maximum number of API servers whose Leases are read. */
 const maxRegistries = 16;
-/** Milliseconds by which a renewal can be ahead of this machine's clock. A Lease from the future says nothing about the present. */
+/**
+ * Milliseconds by which a renewal can be ahead of this machine's clock. A Lease from the future says nothing about the
+ * present.
+ */
 const maxAhead = 60_000;
 /** The maximum number of Leases whose next renewal is looked for. One of them can belong to a node that has stopped. */
 const maxFollowed = 3;
@@ -27,8 +33,8 @@ export async function hasLeases(reader: KeyspaceReader, options: CallOptions = {
 }
 
 /**
- * Returns the time between the last renewal before a revision and the next one. It is long if no API server was running. Undefined if there
- * was no Lease.
+ * Returns the time between the last renewal before a revision and the next one. It is long if no API server was
+ * running. Undefined if there was no Lease.
  * @throws whatever the reader throws.
  */
 export async function readLeaseSpan(
@@ -59,7 +65,8 @@ export async function readLeaseSpan(
   if (renewals.length > 0) {
     return { from, to: Math.min(...renewals) };
   }
-  // Only a cluster shows that there is still no renewal. A file can have writes from long after its API servers have stopped.
+  // Only a cluster shows that there is still no renewal. A file can have writes from long after its API servers have
+  // stopped.
   return reader.clock ? { from, to: Math.max(from, Date.now()) } : { from, to: from, isOpenEnded: true };
 }
 
@@ -90,7 +97,9 @@ function newestOf(leases: readonly RenewedLease[]): number {
   return leases.reduce((highest, { time }) => Math.max(highest, time), 0);
 }
 
-/** Returns the time in milliseconds since 1970 at which a Kubernetes Lease was renewed; undefined for all other values. */
+/**
+ * Returns the time in milliseconds since 1970 at which a Kubernetes Lease was renewed; undefined for all other values.
+ */
 export function renewTime({ key, value }: KeyValue): number | undefined {
   return timeAt(decodeValue(key, value).object, 'spec', 'renewTime');
 }

@@ -7,7 +7,10 @@ import { type AuditContext, usersOf } from './auditUsers';
 import { changedFields, followsGap, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
 import { timeOfRevision } from './revisionTimes';
 
-/** The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search can read its Leases. */
+/**
+ * The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search
+ * can read its Leases.
+ */
 const maxRows = 20;
 
 /**
@@ -31,10 +34,8 @@ export async function readTimes(
   // A write is between its neighbors, whose times can be known.
   const times = rows.map(row => spanOf(row));
   for (const [index, row] of rows.entries()) {
-    const [from, to] = [
-      times.slice(index + 1, index + maxRows).find(Boolean)?.from,
-      times.slice(Math.max(0, index - maxRows), index).findLast(time => time && !time.isOpenEnded)?.to,
-    ];
+    const from = times.slice(index + 1, index + maxRows).find(Boolean)?.from;
+    const to = times.slice(Math.max(0, index - maxRows), index).findLast(time => time && !time.isOpenEnded)?.to;
     row.time ??= !times[index] && from !== undefined && to !== undefined && from <= to ? { from, to } : undefined;
   }
 }
@@ -105,8 +106,8 @@ function classifyWrite({ type, version }: RevisionRow['written']): 'deleted' | '
 const maxShift = 60_000;
 
 /**
- * Moves estimated times forward, so that no write appears older than the one before it. An estimate is the last renewal of a Lease, which
- * can precede the time that an earlier write has recorded.
+ * Moves estimated times forward, so that no write appears older than the one before it. An estimate is the last renewal
+ * of a Lease, which can precede the time that an earlier write has recorded.
  * @param rows Newest first.
  */
 export function orderTimes(rows: readonly RevisionRow[]): void {

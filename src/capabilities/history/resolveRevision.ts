@@ -1,4 +1,7 @@
-/** Turns what a person has typed into a revision. Every question and option that takes a revision or a time uses these functions. */
+/**
+ * Turns what a person has typed into a revision. Every question and option that takes a revision or a time uses these
+ * functions.
+ */
 
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -6,8 +9,9 @@ import { revisionAtTime } from './revisionTimes';
 import { utcSpanText, utcTimeText } from './timeSpanTexts';
 
 /**
- * Returns the revision that a text contains, also with the separators that reports print in any language: 1469, 1,469, 1.469 or 1 469.
- * Undefined for any other text. With at most 18 digits, the number fits into the signed 64-bit revisions of etcd.
+ * Returns the revision that a text contains, also with the separators that reports print in any language: 1469, 1,469,
+ * 1.469 or 1 469. Undefined for any other text. With at most 18 digits, the number fits into the signed 64-bit
+ * revisions of etcd.
  */
 export function parseRevision(text: string): bigint | undefined {
   const isRevision = /^[1-9](\d{0,17}|\d{0,2}([\s,._']\d{3}){1,5})$/.test(text.trim());
@@ -17,8 +21,9 @@ export function parseRevision(text: string): bigint | undefined {
 const units = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
 /**
- * Returns the past time that a text names, in milliseconds since 1970: a duration such as "20 minutes ago" or "2h", a time of day such as
- * "02:40", which is the last one before now, or a date such as 2026-12-24T02:40:00Z. Undefined for any other text.
+ * Returns the past time that a text names, in milliseconds since 1970: a duration such as "20 minutes ago" or "2h", a
+ * time of day such as "02:40", which is the last one before now, or a date such as 2026-12-24T02:40:00Z. Undefined for
+ * any other text.
  */
 export function parseTime(given: string, now = Date.now()): number | undefined {
   const text = given.trim();

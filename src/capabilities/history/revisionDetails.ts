@@ -31,8 +31,8 @@ interface ReadValue {
 }
 
 /**
- * Reads the values of rows, newest first, decrypts them if the connection has the keys, and sets the details of the rows. The
- * value that a write replaced is the value of the next row, so each value is read only once.
+ * Reads the values of rows, newest first, decrypts them if the connection has the keys, and sets the details of the
+ * rows. The value that a write replaced is the value of the next row, so each value is read only once.
  * @param describe replaces `describeChange`.
  * @throws what the reader throws; `cancelled`.
  */

@@ -20,7 +20,10 @@ export interface RevisionDetails {
   readonly origin?: WriteOrigin;
 }
 
-/** A revision, and the connection from which its value can be read: that of the key, or an open file with older revisions. */
+/**
+ * A revision, and the connection from which its value can be read: that of the key, or an open file with older
+ * revisions.
+ */
 export interface SourcedRevision extends KeyRevision {
   readonly connectionId: string;
 }
@@ -60,7 +63,10 @@ export function revisionRows(
   return rows.reverse();
 }
 
-/** Returns true if writes are missing before a row, as after a backup. Its change is then the sum of several, and has no single writer. */
+/**
+ * Returns true if writes are missing before a row, as after a backup. Its change is then the sum of several, and has no
+ * single writer.
+ */
 export function followsGap({ written, previous }: RevisionRow): boolean {
   // The version is 0 if a write-ahead log begins after the key was created.
   return (
@@ -87,7 +93,10 @@ export function changedFields({ details }: RevisionRow): readonly FieldChange[] 
   return details?.change?.what === 'fields' ? details.change.fields : [];
 }
 
-/** Returns true if a write has changed only the status of a Kubernetes object, which controllers write after each real change. */
+/**
+ * Returns true if a write has changed only the status of a Kubernetes object, which controllers write after each real
+ * change.
+ */
 export function isStatusRow(row: RevisionRow): boolean {
   const { kind, change } = row.details ?? {};
   return (
@@ -109,7 +118,10 @@ function isRecreated({ written, previous }: RevisionRow): boolean {
   );
 }
 
-/** Returns the rows that are more than a status, each with the writes of a status that followed it. All are newest first. */
+/**
+ * Returns the rows that are more than a status, each with the writes of a status that followed it. All are newest
+ * first.
+ */
 export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRow, readonly RevisionRow[]> {
   const folded = new Map<RevisionRow, readonly RevisionRow[]>();
   let later: RevisionRow[] = [];
@@ -138,7 +150,8 @@ export function rowWords(row: RevisionRow): string {
 }
 
 function describeLeaseChange({ written, previous }: RevisionRow): string | undefined {
-  const [had, has] = [previous?.lease ?? written.lease, written.lease];
+  const had = previous?.lease ?? written.lease;
+  const has = written.lease;
   if (had === has || written.type === 'delete') {
     return undefined;
   }

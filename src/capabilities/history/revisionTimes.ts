@@ -1,7 +1,7 @@
 /**
  * Relates revisions to times, for everything that shows or asks for one. etcd stores no times. They are known from the
- * responses of the cluster while the extension was connected ({@link RevisionClock}), from incremental backups, and from the Leases of Kubernetes
- * (`leaseTimes.ts`).
+ * responses of the cluster while the extension was connected ({@link RevisionClock}), from incremental backups, and
+ * from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 
 import { throwIfAborted, throwUnless } from '../../core/base/errors';
@@ -17,7 +17,10 @@ const minKnown = 60_000;
 /** Milliseconds. A shorter time between two renewals of Leases is shown as one moment. */
 const moment = 60_000;
 
-/** Milliseconds. Kubernetes renews its Leases every few seconds, so they are only read if they can be more exact than this. */
+/**
+ * Milliseconds. Kubernetes renews its Leases every few seconds, so they are only read if they can be more exact than
+ * this.
+ */
 const exact = 10_000;
 
 export interface TimeOptions extends CallOptions {
@@ -25,7 +28,10 @@ export interface TimeOptions extends CallOptions {
   readonly isExact?: boolean;
 }
 
-/** Returns when a revision was written; undefined if that is unknown. Never rejects: the time is an addition to a revision. */
+/**
+ * Returns when a revision was written; undefined if that is unknown. Never rejects: the time is an addition to a
+ * revision.
+ */
 export function timeOfRevision(
   reader: KeyspaceReader,
   revision: bigint,
@@ -34,7 +40,10 @@ export function timeOfRevision(
   return readTime(reader, revision, options).catch(() => reader.clock?.timeOf(revision));
 }
 
-/** Like {@link timeOfRevision}. @throws any error of the reader, unless it means that no Lease of that revision can be read. */
+/**
+ * Like {@link timeOfRevision}.
+ * @throws any error of the reader, unless it means that no Lease of that revision can be read.
+ */
 async function readTime(
   reader: KeyspaceReader,
   revision: bigint,
@@ -93,7 +102,8 @@ export async function revisionAtTime(
     return { kind: 'tooLate', end };
   }
   // Revisions without a time are the oldest ones: compacted, or from before the first Lease.
-  let [last, firstLater] = [seen?.revision ?? 0n, current + 1n];
+  let last = seen?.revision ?? 0n;
+  let firstLater = current + 1n;
   while (firstLater - last > 1n) {
     throwIfAborted(signal);
     const middle = (last + firstLater) / 2n;
@@ -113,8 +123,8 @@ export async function revisionAtTime(
 }
 
 /**
- * Returns the time since which revisions can be found by their time: 0 if Kubernetes knows all of them, undefined if no time is known.
- * Never rejects.
+ * Returns the time since which revisions can be found by their time: 0 if Kubernetes knows all of them, undefined if no
+ * time is known. Never rejects.
  */
 export async function timesSince(reader: KeyspaceReader, options: CallOptions = {}): Promise<number | undefined> {
   const areKnown = await hasLeases(reader, options);

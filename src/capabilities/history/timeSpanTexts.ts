@@ -15,7 +15,8 @@ export function revisionAndTime(revision: bigint, time: TimeSpan | undefined): s
 
 /** Returns a time as text, such as "11:58", or "between 11:58 and 12:01" if it is not known exactly. */
 export function timeSpanText({ from, to, isOpenEnded }: TimeSpan): string {
-  const [start, end] = [momentText(from), momentText(to)];
+  const start = momentText(from);
+  const end = momentText(to);
   return start === end ? orLater(end, isOpenEnded) : l10n.t('between {0} and {1}', start, end);
 }
 

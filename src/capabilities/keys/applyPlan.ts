@@ -19,7 +19,10 @@ export interface PlanTexts {
   readonly done: (keys: string, all: string, example: Uint8Array | undefined) => string;
 }
 
-/** Returns the part of a change that carries out a plan. After an outage, the change can be resumed, and one Undo reverts all of its parts. */
+/**
+ * Returns the part of a change that carries out a plan. After an outage, the change can be resumed, and one Undo
+ * reverts all of its parts.
+ */
 export function applyingPlan(
   cluster: ChangedCluster,
   plan: ChangePlan,
@@ -64,8 +67,8 @@ export function applyingPlan(
 }
 
 /**
- * Returns what Undo needs for these changes; undefined if nothing was written. Changes with an unknown outcome are included, and Undo
- * checks them.
+ * Returns what Undo needs for these changes; undefined if nothing was written. Changes with an unknown outcome are
+ * included, and Undo checks them.
  */
 export function writeOf(changes: readonly AppliedChange[], range: KeyRange): UndoableWrite | undefined {
   const applied = changes.filter(({ outcome }) => outcome === 'done' || outcome === 'unknown');

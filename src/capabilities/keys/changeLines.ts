@@ -110,7 +110,8 @@ export function deleteLabel(count: number): string {
 }
 
 /**
- * Returns the line of a question that says what a write changes. Like a row of the history, it shows no values of Secrets.
+ * Returns the line of a question that says what a write changes. Like a row of the history, it shows no values of
+ * Secrets.
  * @param sizes Of the current value, if the key exists, and of the new one, in bytes.
  */
 export function changeLine(described: DescribedChange, [before, after]: readonly [number | undefined, number]): string {

@@ -33,8 +33,8 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
       ...(store.isKine && { reason: 'kine' }),
     });
   }
-  // The warnings about Kubernetes need the prefixes of its API servers. The search can fail for a user who may write keys but not read all
-  // of them.
+  // The warnings about Kubernetes need the prefixes of its API servers. The search can fail for a user who may write
+  // keys but not read all of them.
   await knownRegistries(store).catch(() => undefined);
   throwIfAborted(signal);
   const { id, name, endpoints } = configuration;

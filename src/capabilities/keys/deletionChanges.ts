@@ -123,7 +123,10 @@ export async function plannedDeletion(cluster: ChangedCluster, plan: ChangePlan)
   };
 }
 
-/** Returns the deletion of all keys with a prefix. Its `apply` throws `key.conflict`, and deletes nothing, if keys were written since. */
+/**
+ * Returns the deletion of all keys with a prefix. Its `apply` throws `key.conflict`, and deletes nothing, if keys were
+ * written since.
+ */
 export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array): Promise<ClusterChange> {
   const { configuration, store } = cluster;
   const sample = await sampleKeys(store, prefix, maxListedKeys, { withValues: true });
@@ -195,8 +198,8 @@ async function deleteAtOnce(
 }
 
 /**
- * Deletes each object in its own revision, so that the controllers of Kubernetes see it even if their watches are interrupted. See
- * `distinctRevisions.ts`.
+ * Deletes each object in its own revision, so that the controllers of Kubernetes see it even if their watches are
+ * interrupted. See `distinctRevisions.ts`.
  */
 async function deleteObjects(
   cluster: ChangedCluster,

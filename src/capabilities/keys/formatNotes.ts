@@ -23,14 +23,18 @@ import type { ChangedCluster } from './changedCluster';
 /** Each takes up to three requests. */
 const maxDirectories = 50;
 
-/** Returns a warning about the keys outside Kubernetes whose new value has a different format than the replaced one, or than its neighbors. */
+/**
+ * Returns a warning about the keys outside Kubernetes whose new value has a different format than the replaced one, or
+ * than its neighbors.
+ */
 export async function formatNotes(
   reader: KeyspaceReader,
   changes: readonly PlannedChange[],
   { signal }: CallOptions,
 ): Promise<readonly string[]> {
   const unusual: Uint8Array[] = [];
-  let [directories, unchecked] = [0, 0];
+  let directories = 0;
+  let unchecked = 0;
   const plain = changes.filter(({ key, value }) => value && registryOfKey(key, reader.etcdPrefixes) === undefined);
   for (const ofDirectory of groupBy(plain, ({ key }) => keyText(parentOf(key, delimitersFrom('/')))).values()) {
     let neighbors: readonly DecodedValue[] | undefined;
@@ -46,7 +50,9 @@ export async function formatNotes(
             : undefined;
         unchecked += neighbors || stored ? 0 : 1;
       }
-      unusual.push(...(formatChanges(edited, stored, neighbors ?? []).length > 0 ? [key] : []));
+      if (formatChanges(edited, stored, neighbors ?? []).length > 0) {
+        unusual.push(key);
+      }
     }
   }
   return [
@@ -59,7 +65,9 @@ export async function formatNotes(
   ].filter(line => line !== false);
 }
 
-/** Returns the first key whose new plaintext value an API server may be unable to read, or would not find by its name. */
+/**
+ * Returns the first key whose new plaintext value an API server may be unable to read, or would not find by its name.
+ */
 export async function firstUnreadable(
   { store: reader, atRest, configuration }: ChangedCluster,
   changes: readonly PlannedChange[],

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
+import { presentItems } from '../../core/base/collections';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { hostNamesIn } from '../../core/keyspace/compare/hostNames';
 import { decodeContent, isTooLargeToUnpack } from '../../core/kubernetes/layers/decodeContent';
@@ -21,8 +22,8 @@ const maxNamed = 5;
 const maxUnpacked = 256 * 1024;
 
 /**
- * Returns lines about the host names that a write replaces or adds, because values that come from a different environment can name its
- * hosts. Objects of Kubernetes contain many names that only look like hosts.
+ * Returns lines about the host names that a write replaces or adds, because values that come from a different
+ * environment can name its hosts. Objects of Kubernetes contain many names that only look like hosts.
  */
 export async function hostNotes(
   changes: readonly PlannedChange[],
@@ -54,16 +55,17 @@ export async function hostNotes(
       }
     }
   }
-  return [
-    ...(replaced.size > 0 ? [l10n.t('⚠ HOST NAMES CHANGE: {0}.', listed(replaced))] : []),
-    ...(added.size > 0 ? [l10n.t('New host names: {0}.', listed(added))] : []),
-    ...(unread.length > 0
-      ? [l10n.t('Not checked for host names, because the values are binary or too large: {0}.', namesOf(unread))]
-      : []),
-  ];
+  return presentItems([
+    replaced.size > 0 && l10n.t('⚠ HOST NAMES CHANGE: {0}.', listed(replaced)),
+    added.size > 0 && l10n.t('New host names: {0}.', listed(added)),
+    unread.length > 0 &&
+      l10n.t('Not checked for host names, because the values are binary or too large: {0}.', namesOf(unread)),
+  ]);
 }
 
-/** Returns the text of a value as its document shows it: unpacked, or as a protobuf message. Undefined if it has none. */
+/**
+ * Returns the text of a value as its document shows it: unpacked, or as a protobuf message. Undefined if it has none.
+ */
 async function readText(
   key: Uint8Array,
   value: Uint8Array | undefined,

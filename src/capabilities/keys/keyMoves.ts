@@ -80,7 +80,8 @@ export async function keyMove(
     task,
     apply: async ({ signal, progress, writer }) => {
       const current = await writer(cluster);
-      // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their original values.
+      // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their
+      // original values.
       const move = changed || !isRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
       const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { keyText } from '../../core/keyspace/keyText';
 import { isHeldByOther } from '../../core/keyspace/locks';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
@@ -99,7 +100,7 @@ export async function keyWrites(
       )
     : undefined;
   const changes = returning?.changes.map(({ change }) => change) ?? different;
-  const omitted = [...(omitsHeld ? [heldText(held)] : []), ...(returning ? omittedNotes(returning) : [])];
+  const omitted = presentItems([omitsHeld && heldText(held), ...(returning ? omittedNotes(returning) : [])]);
   if (changes.length === 0) {
     return omitted.length === 0
       ? noChange(texts.nothing(keysText(unchanged)))
@@ -183,11 +184,11 @@ async function overwrittenList(changes: readonly PlannedChange[], etcdPrefixes: 
 }
 
 function omittedNotes({ recreated, ownerless, emptied }: ReturningChanges<unknown>) {
-  return [
-    ...(recreated.length > 0 ? [recreatedText(recreated)] : []),
-    ...(ownerless.length > 0 ? [ownerlessText(ownerless)] : []),
-    ...(emptied.length > 0 ? [emptiedText(emptied)] : []),
-  ];
+  return presentItems([
+    recreated.length > 0 && recreatedText(recreated),
+    ownerless.length > 0 && ownerlessText(ownerless),
+    emptied.length > 0 && emptiedText(emptied),
+  ]);
 }
 
 function examplesOf(keys: readonly Uint8Array[]): string {

@@ -22,7 +22,9 @@ export async function readLeaseTimes(
   return new Map(ids.map(id => [id, found.get(id)]));
 }
 
-/** Returns how many keys will expire, will not be written because they would have expired, and will no longer expire. */
+/**
+ * Returns how many keys will expire, will not be written because they would have expired, and will no longer expire.
+ */
 export function leaseNotes(changes: readonly PlannedChange[], times: LeaseTimes): readonly string[] {
   const leased = changes.filter(({ lease }) => lease !== 0n);
   const expiring = leased.filter(change => !isLeaseGone(change, times)).length;

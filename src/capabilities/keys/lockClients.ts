@@ -1,4 +1,6 @@
-/** Who holds a lock: what each client wrote into its key, and the other keys that it keeps alive with the same lease. */
+/**
+ * Who holds a lock: what each client wrote into its key, and the other keys that it keeps alive with the same lease.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
@@ -75,7 +77,10 @@ export function noLocksText(name: string): string {
   );
 }
 
-/** Returns the clients behind keys of locks, up to 1000, in the same order. Those after them are only known by their leases. */
+/**
+ * Returns the clients behind keys of locks, up to 1000, in the same order. Those after them are only known by their
+ * leases.
+ */
 export async function readClients(
   { store, reader }: LockSource,
   keys: readonly KeyValue[],

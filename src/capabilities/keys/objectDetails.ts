@@ -35,7 +35,10 @@ export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> 
   readonly isCorrupted?: boolean;
 }
 
-/** Maximum size in bytes. JSON and YAML have to be parsed completely to read their metadata, so larger values are skipped. */
+/**
+ * Maximum size in bytes. JSON and YAML have to be parsed completely to read their metadata, so larger values are
+ * skipped.
+ */
 const maxParsed = 256 * 1024;
 
 const firstOfProtobuf = 0x6b;

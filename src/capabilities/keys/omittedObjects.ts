@@ -21,7 +21,10 @@ export function emptiedText(keys: readonly Uint8Array[]): string {
   );
 }
 
-/** @param next How to finish. Without it, nothing has failed: another client has written the objects before they got their owners. */
+/**
+ * @param next How to finish. Without it, nothing has failed: another client has written the objects before they got
+ * their owners.
+ */
 export function withoutOwnerText(keys: readonly Uint8Array[], next: string | undefined): string {
   return [
     l10n.t('Restored, but possibly WITHOUT THEIR OWNERS: {0}.', namesOf(keys)),

@@ -18,8 +18,8 @@ export interface OutcomeGroup {
  * Says what happened to the keys of a plan.
  *
  * @param all The number of keys that were to be written.
- * @param done The sentence about those that were. After a lost response it is omitted if it would count 0, which reads as if nothing was
- * written.
+ * @param done The sentence about those that were. After a lost response it is omitted if it would count 0, which reads
+ * as if nothing was written.
  */
 export function outcomeSentences(changes: readonly AppliedChange[], all: number, done: string): readonly string[] {
   const groups = new Map<Outcome, OutcomeGroup>();

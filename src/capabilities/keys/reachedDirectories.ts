@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
-import { sumOf } from '../../core/base/collections';
+import { presentItems, sumOf } from '../../core/base/collections';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { listLevel } from '../../core/keyspace/listLevel';
 import { quoted } from '../../report/keyInput';
@@ -9,8 +9,8 @@ import { keysText } from '../../report/messageText';
 const maxNamed = 10;
 
 /**
- * Returns the directories that the keys with a prefix are in, as a line of a question; undefined if there is only the expected one. The
- * first keys do not show a neighbor such as `/db2/` for the prefix `/db`, because it sorts last.
+ * Returns the directories that the keys with a prefix are in, as a line of a question; undefined if there is only the
+ * expected one. The first keys do not show a neighbor such as `/db2/` for the prefix `/db`, because it sorts last.
  * @param count The number of all keys with the prefix.
  */
 export async function describeReachedDirectories(
@@ -26,7 +26,7 @@ export async function describeReachedDirectories(
   if (directories.length === 0 || own?.count === count) {
     return undefined;
   }
-  const named = [...(own ? [own] : []), ...directories.filter(each => each !== own)].slice(0, maxNamed);
+  const named = presentItems([own, ...directories.filter(each => each !== own)]).slice(0, maxNamed);
   const parts = named.map(each => l10n.t('{0} in {1}', keysText(each.count), quoted(each.key)));
   const others = count - sumOf(named, each => each.count);
   if (others > 0) {

@@ -13,8 +13,8 @@ const maxNamed = 3;
 type FormerState = Pick<KeyValue, 'key' | 'value'>;
 
 /**
- * Returns what follows after keys were restored, replaced or deleted that the API server could not read: its cached lists are outdated, and new
- * watches fail until it has read the resource again. Undefined for other keys.
+ * Returns what follows after keys were restored, replaced or deleted that the API server could not read: its cached
+ * lists are outdated, and new watches fail until it has read the resource again. Undefined for other keys.
  * @param before The former states of the keys.
  */
 export async function recoveryNote(

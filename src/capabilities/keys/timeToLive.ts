@@ -22,7 +22,10 @@ export function parseTimeToLive(text: string): number | undefined {
   return seconds >= 1 && seconds <= maxSeconds ? seconds : undefined;
 }
 
-/** Runs a write with a new lease. Only a conflict revokes it: after any other failure, the key can have been written, and would be deleted. */
+/**
+ * Runs a write with a new lease. Only a conflict revokes it: after any other failure, the key can have been written,
+ * and would be deleted.
+ */
 export async function withNewLease<T>(
   { leases }: EtcdStore,
   seconds: number,
@@ -32,7 +35,9 @@ export async function withNewLease<T>(
   try {
     return await write(lease);
   } catch (error) {
-    await (hasCode(error, 'key.conflict') && leases.revoke(lease).catch(() => undefined));
+    if (hasCode(error, 'key.conflict')) {
+      await leases.revoke(lease).catch(() => undefined);
+    }
     throw error;
   }
 }
@@ -60,7 +65,7 @@ export function timeToLiveChange(cluster: ChangedCluster, shown: KeyValue, secon
         writeIgnoringStatus(objectReader(cluster, store), shown, state =>
           store.put(key, state.value, { ...expectedState(state), lease }),
         );
-      const { revision, before } = await (seconds === undefined ? write(0n) : withNewLease(store, seconds, write));
+      const { revision, before } = seconds === undefined ? await write(0n) : await withNewLease(store, seconds, write);
       return {
         level: 'good',
         sentence: time

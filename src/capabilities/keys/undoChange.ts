@@ -74,7 +74,10 @@ export function undoChange(target: UndoTarget, write: UndoableWrite): UndoChange
   };
 }
 
-/** Undoing a new key deletes it. What overwrites, renames or deletes is confirmed as the write itself; what brings keys back is not. */
+/**
+ * Undoing a new key deletes it. What overwrites, renames or deletes is confirmed as the write itself; what brings keys
+ * back is not.
+ */
 function undoQuestion(configuration: ConnectionConfiguration, write: UndoableWrite): ChangeQuestion {
   const applied = write.applied ?? [];
   const moved = write.move?.report.moved ?? 0;

@@ -21,17 +21,23 @@ export interface UndoableWrite {
   readonly applied?: readonly AppliedChange[];
   /** The prefix of keys that were deleted together. Their values are read from history. */
   readonly deletedPrefix?: Uint8Array;
-  /** A sample of the deleted keys. Undo compares it with the history, to detect a cluster that was restored or replaced. */
+  /**
+   * A sample of the deleted keys. Undo compares it with the history, to detect a cluster that was restored or replaced.
+   */
   readonly deletedSample?: readonly KnownState[];
   /** Keys with this prefix that were not deleted. */
   readonly deletionSpared?: SparedKeys;
   /** The keys that got new names, or were copied. */
   readonly move?: { readonly request: MoveRequest; readonly report: MoveReport };
-  /** Keys that got new values, if the former values are too many to keep in memory. Undo reads them from the history. */
+  /**
+   * Keys that got new values, if the former values are too many to keep in memory. Undo reads them from the history.
+   */
   readonly rewrite?: { readonly request: RewriteRequest; readonly report: Omit<RewriteReport, 'applied'> };
 }
 
-/** Returns the undoable write of a single key. Without `before`, the key was created; without `value`, it was deleted. */
+/**
+ * Returns the undoable write of a single key. Without `before`, the key was created; without `value`, it was deleted.
+ */
 export function singleWrite(
   key: Uint8Array,
   {
@@ -53,7 +59,8 @@ export function canUndo(changes: readonly PlannedChange[]): boolean {
 /** Returns the smallest range that contains all changed keys. */
 export function rangeAround(changes: readonly Pick<PlannedChange, 'key'>[]): KeyRange {
   const keys = changes.map(({ key }) => key).sort(compareBytes);
-  const [first, last] = [keys[0], keys.at(-1)];
+  const first = keys[0];
+  const last = keys.at(-1);
   return first && last
     ? { key: first, rangeEnd: nextKey(last) }
     : { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };

@@ -26,8 +26,8 @@ export interface GatedChange<Outcome extends ChangeOutcome> {
 }
 
 /**
- * Returns a change as it may be offered: with its hazards in the question and in the outcome, and without the keys that they block.
- * Its `apply` throws `key.newHazard` if a new hazard has appeared since the question.
+ * Returns a change as it may be offered: with its hazards in the question and in the outcome, and without the keys that
+ * they block. Its `apply` throws `key.newHazard` if a new hazard has appeared since the question.
  */
 export async function gateChange<Outcome extends ChangeOutcome>(
   cluster: ChangedCluster,

@@ -1,12 +1,20 @@
-/** What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl (`parseObjectQuery`). */
+/**
+ * What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl
+ * (`parseObjectQuery`).
+ */
+
 import { bytesFromText, concatBytes } from '../../core/base/bytes';
+import { presentItems } from '../../core/base/collections';
 import { type Clues, clueOf } from '../../core/keyspace/cache/cachedPage';
 import { keyPattern, literalParts, spellingsOf } from '../../core/keyspace/keyPattern';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
 import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 
-/** How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts of its text. */
+/**
+ * How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts
+ * of its text.
+ */
 export type KeyMatch = 'name' | 'kind' | 'text';
 
 export interface QueryScope {
@@ -22,8 +30,8 @@ export interface KeyQuery {
   /** As {@link matchOf}. If the text names one object, as `cm/web` does, `web-2` does not match. */
   matches(key: Uint8Array): boolean;
   /**
-   * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster than {@link
-   * matchOf}.
+   * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster
+   * than {@link matchOf}.
    * @param onlyKinds True if keys that match only by their text are not wanted.
    */
   cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
@@ -71,7 +79,8 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
   const isPath = /^[a-z][a-z\d.,-]*\/[\w.:-]+$/.test(words.join(' '));
   const matches = (key: Uint8Array) => {
     const match = matchOf(key);
-    // `pods/shop` is also a part of the keys of a namespace, but `ns/shop` is not meant as the end of `controllerrevisions/shop`.
+    // `pods/shop` is also a part of the keys of a namespace, but `ns/shop` is not meant as the end of
+    // `controllerrevisions/shop`.
     const isOfObject =
       isPath && (match === 'kind' || (match === 'text' && hasKind && describeRegistryKey(key, etcdPrefixes)));
     const isOtherName = isOfObject && (hasSyntax || !keyText(key).toLowerCase().includes(`/${words[0]}`));
@@ -85,7 +94,8 @@ const maxClues = 8;
 const anyName = bytesFromText('x');
 
 function cluesOf({ words, namespace = '', readings }: ObjectQuery, etcdPrefixes: EtcdPrefixes): KeyQuery['cluesIn'] {
-  // Clues are compared with the escaped key, and names with the unescaped one. So only parts without escapes can be clues.
+  // Clues are compared with the escaped key, and names with the unescaped one. So only parts without escapes can be
+  // clues.
   const partsOf = (word: string) => literalParts(word).filter(part => keyText(bytesFromText(part)) === part);
   const ofWords = readings
     .flatMap(({ directories }, index) => {
@@ -100,6 +110,6 @@ function cluesOf({ words, namespace = '', readings }: ObjectQuery, etcdPrefixes:
   const ofKinds = clueOf(readings.flatMap(({ directories }) => directories));
   return (directory, onlyKinds) => {
     const hasNamespaces = describeRegistryKey(concatBytes(directory, anyName), etcdPrefixes)?.namespace !== undefined;
-    return [...(onlyKinds ? [ofKinds] : []), ...ofWords, ...(hasNamespaces ? ofNamespace : [])];
+    return presentItems([onlyKinds && ofKinds, ...ofWords, ...(hasNamespaces ? ofNamespace : [])]);
   };
 }

@@ -12,7 +12,10 @@ export const maxRankedKeys = 1000;
 /** The keys that match what a user has typed, the best first. */
 export class RankedKeys {
   readonly query: KeyQuery;
-  /** The matches by rank, best first. Events are last, because each object has many Events whose names begin with its own. */
+  /**
+   * The matches by rank, best first. Events are last, because each object has many Events whose names begin with its
+   * own.
+   */
   private readonly groups: Record<KeyMatch | 'event', Uint8Array[]> = { name: [], kind: [], text: [], event: [] };
   /** The number of keys that were unpacked and compared with the query. */
   compared = 0;
@@ -33,7 +36,10 @@ export class RankedKeys {
     return Object.values(this.groups).reduce((sum, group) => sum + group.length, 0) > maxRankedKeys;
   }
 
-  /** True if the search can stop. A query for a kind continues after many text matches, because objects of that kind can still follow. */
+  /**
+   * True if the search can stop. A query for a kind continues after many text matches, because objects of that kind can
+   * still follow.
+   */
   get isFull(): boolean {
     return this.isFilled('kind') || (this.isFilled('text') && !this.query.isForKubectl);
   }

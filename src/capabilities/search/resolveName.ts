@@ -1,3 +1,4 @@
+import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError, throwUnless } from '../../core/base/errors';
 import type { CallOptions, RangeResult } from '../../core/base/keyValue';
 import { countKeys } from '../../core/keyspace/countKeys';
@@ -25,7 +26,10 @@ import {
 
 export interface Named {
   readonly key: Uint8Array;
-  /** `typed` if the text is itself the key or the prefix. A `directory` has all objects of a type, or those in one namespace. */
+  /**
+   * `typed` if the text is itself the key or the prefix. A `directory` has all objects of a type, or those in one
+   * namespace.
+   */
   readonly kind: 'typed' | 'object' | 'directory';
   /** All directories of a list of types, such as `pods,svc`. */
   readonly directories?: readonly Uint8Array[];
@@ -41,8 +45,8 @@ export interface Named {
 
 export interface NameOptions extends CallOptions {
   /**
-   * `read` is about what exists or has existed, and `watch` also about what may come. The others are writes, for which nothing is guessed.
-   * Default: `read`.
+   * `read` is about what exists or has existed, and `watch` also about what may come. The others are writes, for which
+   * nothing is guessed. Default: `read`.
    */
   readonly use?: 'read' | 'watch' | 'change' | 'create' | 'restore';
   /** True if an option has given the namespace, so that the text cannot be a key. */
@@ -82,10 +86,10 @@ const maxNamed = 5;
 const maxDeletedDefinitions = 100;
 
 /**
- * Returns the key or the prefix that a text names. A key of the store wins over an object of the same spelling, except that
- * a restore is then refused.
- * @throws EtcdscopeError `input.notOneObject`; `key.notFound`, with the fact `meant` if there is a likely key; `key.invalid`; what the
- * sources throw.
+ * Returns the key or the prefix that a text names. A key of the store wins over an object of the same spelling, except
+ * that a restore is then refused.
+ * @throws EtcdscopeError `input.notOneObject`; `key.notFound`, with the fact `meant` if there is a likely key;
+ * `key.invalid`; what the sources throw.
  */
 export async function resolveName(source: Source, text: string, options: NameOptions = {}): Promise<Named> {
   const typed = { kind: 'typed', key: prefixFromInput(text) } as const;
@@ -148,7 +152,9 @@ async function resolveAsKey(request: NameRequest, hidesObjects = false): Promise
   return { ...typed, hidesObjects };
 }
 
-/** What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice. */
+/**
+ * What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice.
+ */
 async function resolveForWrite(request: NameRequest, candidates: Candidates): Promise<Named> {
   const { text, query, use, lookup } = request;
   const { type, namespace, name, directories, keys, lacksNamespace, canBeKey } = candidates;
@@ -200,7 +206,8 @@ const maxTypes = 30;
 const typesOfAll = ['po', 'rc', 'svc', 'ds', 'deploy', 'rs', 'sts', 'hpa', 'cj', 'jobs.batch'];
 
 /**
- * Returns the directories of a list of types, such as `pods,svc` or `all`; undefined for any other text, and if a key has this name.
+ * Returns the directories of a list of types, such as `pods,svc` or `all`; undefined for any other text, and if a key
+ * has this name.
  * @param scope `-A`, `-n NAMESPACE` or nothing.
  * @throws as {@link resolveName}.
  */
@@ -248,7 +255,8 @@ interface QueryMeaning {
 export async function meaningOfQuery(source: Source, text: string, options: CallOptions): Promise<QueryMeaning> {
   const lookup = new Lookup([source], options);
   const query = parseObjectQuery(text);
-  const [type, [reading]] = [objectPathOf(query)?.type, query.readings];
+  const type = objectPathOf(query)?.type;
+  const [reading] = query.readings;
   if (type === undefined || reading?.isBuiltIn) {
     return { meant: /^\/[\w./-]+$/.test(text) ? await keyMeantBy(text, lookup) : undefined };
   }
@@ -320,7 +328,7 @@ function onlyOf(keys: readonly string[], name: string): Uint8Array {
 }
 
 function namesText(keys: readonly string[]): string {
-  return [...keys.slice(0, maxNamed).map(nameText), ...(keys.length > maxNamed ? ['…'] : [])].join(', ');
+  return presentItems([...keys.slice(0, maxNamed).map(nameText), keys.length > maxNamed && '…']).join(', ');
 }
 
 /** Asks all sources at once. Keys are in the notation of `keyText`. What the user cannot read counts as missing. */
@@ -336,7 +344,9 @@ class Lookup {
   async those(keys: readonly string[], test: (key: string) => Promise<boolean>): Promise<readonly string[]> {
     const passed: string[] = [];
     for (const key of keys) {
-      passed.push(...((await test(key)) ? [key] : []));
+      if (await test(key)) {
+        passed.push(key);
+      }
     }
     return passed;
   }
@@ -370,7 +380,9 @@ class Lookup {
       const deletions = await this.deleted(`${registry}/${definitions}`);
       for (const { key, revision } of deletions.slice(0, maxDeletedDefinitions)) {
         const last = await readPast(reader, key, { ...this.options, revision: revision - 1n });
-        found.push(...(typeof last === 'object' ? definedDirectory(registry, last, type) : []));
+        if (typeof last === 'object') {
+          found.push(...definedDirectory(registry, last, type));
+        }
       }
     }
     return found;
@@ -394,7 +406,10 @@ class Lookup {
     return (await this.deleted(prefix)).length > 0;
   }
 
-  /** Returns the first objects of this name below the prefixes: those that exist, or else those that were deleted. Each prefix counts on its own. */
+  /**
+   * Returns the first objects of this name below the prefixes: those that exist, or else those that were deleted. Each
+   * prefix counts on its own.
+   */
   async named(prefixes: readonly string[], name: string): Promise<readonly string[]> {
     const isNamed = (key: string) => key.endsWith(`/${name}`);
     const found = [...(await this.existing(prefixes, isNamed))];

@@ -21,13 +21,17 @@ export interface ResourceDirectory {
 }
 
 export const definitions = 'apiextensions.k8s.io/customresourcedefinitions/';
-/** A cluster can have a thousand definitions of up to a megabyte. Plurals and regular kinds are found without this search. */
+/**
+ * A cluster can have a thousand definitions of up to a megabyte. Plurals and regular kinds are found without this
+ * search.
+ */
 const maxDefinitionBytes = 64 * 1024 * 1024;
 const maxCandidates = 20;
 
 /**
- * Returns the directories of a resource type as kubectl takes it: `svc`, `Service`, `certificates.cert-manager.io`. As there, a built-in
- * type hides custom ones of the same name. There are several if several API servers or groups have the type.
+ * Returns the directories of a resource type as kubectl takes it: `svc`, `Service`, `certificates.cert-manager.io`. As
+ * there, a built-in type hides custom ones of the same name. There are several if several API servers or groups have
+ * the type.
  * @throws what the reader throws.
  */
 export async function resourceDirectories(
@@ -45,19 +49,25 @@ export async function resourceDirectories(
   );
   const found: ResourceDirectory[] = [];
   for (const registry of registries) {
-    found.push(
-      ...(builtIn.length > 0
-        ? builtIn
-            .filter(() => registry !== '/openshift.io')
-            .map(([path, { isNamespaced }]) => ({ path: `${registry}/${path}/`, isNamespaced }))
-        : ((await aggregatedDirectory(reader, registry, reading, options)) ??
-          (await customDirectories(reader, registry, type, reading, options)))),
-    );
+    if (builtIn.length > 0) {
+      found.push(
+        ...builtIn
+          .filter(() => registry !== '/openshift.io')
+          .map(([path, { isNamespaced }]) => ({ path: `${registry}/${path}/`, isNamespaced })),
+      );
+    } else {
+      found.push(
+        ...((await aggregatedDirectory(reader, registry, reading, options)) ??
+          (await customDirectories(reader, registry, type, reading, options))),
+      );
+    }
   }
   return found;
 }
 
-/** Returns the prefixes of API servers that have keys. The usual prefixes are known also in an etcd without Kubernetes. */
+/**
+ * Returns the prefixes of API servers that have keys. The usual prefixes are known also in an etcd without Kubernetes.
+ */
 export async function usedRegistries(reader: KeyspaceReader, options: CallOptions): Promise<readonly string[]> {
   const withKeys = async (registries: readonly string[]) =>
     (await registriesWithKeys(reader, registries, options).catch(error =>
@@ -129,7 +139,8 @@ export function definedDirectory(
   { key, value }: Pick<KeyValue, 'key' | 'value'>,
   type: string,
 ): readonly ResourceDirectory[] {
-  const [{ resource, group }, wanted] = [definedBy(key), split(type.toLowerCase())];
+  const { resource, group } = definedBy(key);
+  const wanted = split(type.toLowerCase());
   const spec = objectAt(decodeValue(key, value).object, 'spec');
   const names = [textAt(spec, 'names', 'kind')?.toLowerCase(), ...listAt(spec, 'names', 'shortNames')];
   const isMeant =
@@ -144,8 +155,8 @@ function customDirectory(registry: string, definition: Uint8Array, spec: JsonObj
 }
 
 /**
- * Returns the directories of the custom resources whose definitions name a category, by group and name as kubectl lists them.
- * This reads all definitions.
+ * Returns the directories of the custom resources whose definitions name a category, by group and name as kubectl lists
+ * them. This reads all definitions.
  * @throws what the reader throws.
  */
 export async function findCategoryDirectories(

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { RangeResult } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
@@ -80,7 +81,11 @@ async function* find(
       signal,
       onProgress: ({ searched, total }) => progress?.(searched / Math.max(1, total)),
     });
-    yield* query.isForKubectl ? kindsFirst(found, query) : found;
+    if (query.isForKubectl) {
+      yield* kindsFirst(found, query);
+    } else {
+      yield* found;
+    }
     return;
   }
   const options = readOptions(context);
@@ -117,7 +122,10 @@ async function* kindsFirst(found: AsyncIterable<Match>, query: KeyQuery): AsyncG
   yield* later;
 }
 
-/** Drops the lines of values that have a secret: a line can be cut so that its name is missing. Reports go into pipelines and tickets. */
+/**
+ * Drops the lines of values that have a secret: a line can be cut so that its name is missing. Reports go into
+ * pipelines and tickets.
+ */
 async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Match[], { signal }: RunContext) {
   const shown: Match[] = [];
   for (const match of matches) {
@@ -143,8 +151,8 @@ function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQue
 }
 
 /**
- * Returns a reader whose values have no secrets. Hiding only the matching lines is not enough: whether a search matches would reveal a
- * secret, one character at a time.
+ * Returns a reader whose values have no secrets. Hiding only the matching lines is not enough: whether a search matches
+ * would reveal a secret, one character at a time.
  */
 function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader {
   const concealed = async (result: RangeResult, keysOnly = false): Promise<RangeResult> => {
@@ -197,7 +205,8 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   formats: [jsonFormat(l10n.t('the keys, with their lines that match'))],
   streams: {
     async *name(source, input, context) {
-      let [unsearched, isEmpty] = [allSearched, true];
+      let unsearched = allSearched;
+      let isEmpty = true;
       const reader = await namedReader(source.reader, input.at, context);
       for await (const { key } of find(reader, input, context, each => {
         unsearched = each;
@@ -231,24 +240,20 @@ function searchView({ source, in: place, matches, unsearched, isConcealed, hint 
       sentence: describeMatchCount(matches, isPartial),
       detail: hint ?? (matches.total > 0 ? '' : scopes[place]),
     },
-    sections: [
-      ...(items.length > 0 ? [{ title: l10n.t('Not Searched'), items }] : []),
-      ...(matches.total > 0
-        ? [
-            {
-              title: l10n.t('Keys'),
-              text: pageText(matches),
-              items: matches.items.map(({ key, lines = [] }) => [
-                { code: keyText(key) },
-                ...lines.slice(0, maxLines).flatMap(({ text }) => [' · ', { code: text.trim() }]),
-                ...(lines.length > maxLines
-                  ? [` · ${l10n.t('{count} more', { count: numberText(lines.length - maxLines) })}`]
-                  : []),
-              ]),
-            },
-          ]
-        : []),
-    ],
+    sections: presentItems([
+      items.length > 0 && { title: l10n.t('Not Searched'), items },
+      matches.total > 0 && {
+        title: l10n.t('Keys'),
+        text: pageText(matches),
+        items: matches.items.map(({ key, lines = [] }) =>
+          presentItems([
+            { code: keyText(key) },
+            ...lines.slice(0, maxLines).flatMap(({ text }) => [' · ', { code: text.trim() }]),
+            lines.length > maxLines && ` · ${l10n.t('{count} more', { count: numberText(lines.length - maxLines) })}`,
+          ]),
+        ),
+      },
+    ]),
   };
 }
 

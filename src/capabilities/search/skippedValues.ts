@@ -3,9 +3,10 @@ import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
 
 /**
- * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited. `secret`: its text must not
- * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object. `notText`: the value is
- * binary, or in a different encoding than UTF-8, so it is unknown if it has the text.
+ * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited.
+ * `secret`: its text must not be shown. `skipped`: the search takes too long in it. `named`: the text is only in the
+ * name of the object. `notText`: the value is binary, or in a different encoding than UTF-8, so it is unknown if it has
+ * the text.
  */
 export type SkipReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
 

@@ -20,7 +20,10 @@ export const allSearched: Unsearched = {
 
 const maxNamed = 3;
 
-/** Returns what to check if a condition matches nothing. Custom resources can have any field, so a mistyped one is no error. */
+/**
+ * Returns what to check if a condition matches nothing. Custom resources can have any field, so a mistyped one is no
+ * error.
+ */
 export function fieldHint(): string {
   return l10n.t(
     'Only a field that exists and has a string, number or Boolean can match. Check its spelling and its full path, such as spec.template.spec.containers.image. Use ~ to match a part of the value, or to ignore case.',

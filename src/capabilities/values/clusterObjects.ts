@@ -76,7 +76,10 @@ export async function readDefinition(
   });
 }
 
-/** Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its objects. */
+/**
+ * Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its
+ * objects.
+ */
 export function lacksVersion(definition: JsonObject | undefined, apiVersion: string | undefined): boolean {
   const versions = objectsAt(definition, 'spec', 'versions');
   const group = textAt(definition, 'spec', 'group') ?? apiVersion?.split('/')[0];
@@ -86,8 +89,8 @@ export function lacksVersion(definition: JsonObject | undefined, apiVersion: str
 }
 
 /**
- * Returns the names of the objects directly below some prefixes, without reading their values. If there are more than `limit`, returns
- * the first ones that begin with what the user typed, and `hasMore`.
+ * Returns the names of the objects directly below some prefixes, without reading their values. If there are more than
+ * `limit`, returns the first ones that begin with what the user typed, and `hasMore`.
  */
 export async function readNames(
   reader: KeyspaceReader,

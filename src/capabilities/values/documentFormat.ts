@@ -6,7 +6,10 @@ import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../core/kubernetes/secrets/secretContent';
 
-/** Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB by default. */
+/**
+ * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB
+ * by default.
+ */
 export const maxShown = 8 * 1024 * 1024;
 
 /** How a value that is not text is written as text: a Kubernetes object, or any other value. */
@@ -22,7 +25,10 @@ export interface ObjectForm {
   readonly encoding?: string;
   /** True to show a value as it is stored, although it is packed, or JSON on one line. */
   readonly isStored?: boolean;
-  /** True for a text that the user wrote, until it is rendered again: it can lack what the save has added, such as a uid. */
+  /**
+   * True for a text that the user wrote, until it is rendered again: it can lack what the save has added, such as a
+   * uid.
+   */
   readonly isTyped?: boolean;
 }
 
@@ -35,8 +41,8 @@ export function isEditableAsBytes({ format, value, object }: DecodedValue): bool
 }
 
 /**
- * How an edited value is saved: as the text itself, or as the object that the text describes. Undefined for a value that is
- * read-only.
+ * How an edited value is saved: as the text itself, or as the object that the text describes. Undefined for a value
+ * that is read-only.
  */
 export type EditMode = 'text' | 'object';
 
@@ -81,15 +87,18 @@ export function isListedByApiServer(key: Uint8Array, etcdPrefixes: EtcdPrefixes)
 const writableFormats: ReadonlySet<DecodedValue['format']> = new Set(['kubernetes-protobuf', 'json', 'yaml', 'cbor']);
 
 /**
- * Returns true if a YAML value is saved as text. An API server writes YAML without comments, and only to its own keys. Any other
- * YAML was written by a user, and saving it as an object would lose its formatting. YAML that is too large to be parsed as an
- * object is saved as text, too.
+ * Returns true if a YAML value is saved as text. An API server writes YAML without comments, and only to its own keys.
+ * Any other YAML was written by a user, and saving it as an object would lose its formatting. YAML that is too large to
+ * be parsed as an object is saved as text, too.
  */
 function isYamlText(key: Uint8Array, { format, object, text = '' }: DecodedValue, etcdPrefixes: EtcdPrefixes): boolean {
   return format === 'yaml' && (object === undefined || !isObjectKey(key, etcdPrefixes) || /(?:^|\s)#/.test(text));
 }
 
-/** Returns true if Show Decoded Data applies to a value, or to the document with these facts: a Secret, or a ConfigMap with a Helm release. */
+/**
+ * Returns true if Show Decoded Data applies to a value, or to the document with these facts: a Secret, or a ConfigMap
+ * with a Helm release.
+ */
 export function hasEncodedData(
   value: Pick<DecodedValue, 'apiVersion' | 'kind' | 'object'> & { readonly hasRelease?: boolean },
 ): boolean {

@@ -43,20 +43,29 @@ export interface DocumentText {
   readonly target: ConnectionKey;
   /** UTF-8. */
   readonly content: Uint8Array;
-  /** The form in which the text was rendered from an object; absent if it was not an object, or if its origin is unknown. */
+  /**
+   * The form in which the text was rendered from an object; absent if it was not an object, or if its origin is
+   * unknown.
+   */
   readonly form?: ObjectForm | undefined;
   /** Present if the text is one entry of a Secret or a ConfigMap. */
   readonly entry?: ShownEntry | undefined;
-  /** What the value is packed in whose content the text is, from the outside in. Absent for a text that is stored as it is. */
+  /**
+   * What the value is packed in whose content the text is, from the outside in. Absent for a text that is stored as it
+   * is.
+   */
   readonly layers?: readonly LayerKind[] | undefined;
   /** True if the text is plain JSON that was formatted for the editor. It is saved in the style of the stored value. */
   readonly isFormatted?: boolean | undefined;
   /**
-   * True if the text is from an editor, which determines the line endings. Other extensions write exactly the bytes that they
-   * intend.
+   * True if the text is from an editor, which determines the line endings. Other extensions write exactly the bytes
+   * that they intend.
    */
   readonly isFromEditor?: boolean;
-  /** True if a different client wrote the value since the text was rendered. It may be a different object, whose uid is then kept. */
+  /**
+   * True if a different client wrote the value since the text was rendered. It may be a different object, whose uid is
+   * then kept.
+   */
   readonly isConflict?: boolean;
   /** True if the user wants to write a configuration file that is not valid. */
   readonly mayBeBroken?: boolean;
@@ -65,17 +74,18 @@ export interface DocumentText {
 /**
  * Returns the bytes to store for a text, based on the value that is currently stored.
  *
- * The text of an object determines the fields that it shows. Everything else comes from `stored`: fields that the schema does not
- * include, and managedFields that the text does not show. `stored` is the *current* value. This is the one that the text was
- * rendered from or, if the user chose to overwrite the change of a different client, the value of that client. So fields that the
- * user did not see are never reset to an earlier state.
+ * The text of an object determines the fields that it shows. Everything else comes from `stored`: fields that the
+ * schema does not include, and managedFields that the text does not show. `stored` is the *current* value. This is the
+ * one that the text was rendered from or, if the user chose to overwrite the change of a different client, the value of
+ * that client. So fields that the user did not see are never reset to an earlier state.
  *
- * The changed fields of an object get the manager `etcdscope`. An object without a uid gets one, and a new object everything else that the API server sets when it creates one.
+ * The changed fields of an object get the manager `etcdscope`. An object without a uid gets one, and a new object
+ * everything else that the API server sets when it creates one.
  *
  * @param stored Undefined for a key that does not exist.
- * @throws EditError for the text of an object that cannot be stored; EtcdscopeError `edit.invalid` with a `reason` (`notText`,
- * `badJson` with `line` and `column`, `brokenText` with these and its `language`, `notEditable`, `notInEncoding`, `notRecognized`) for other
- * values.
+ * @throws EditError for the text of an object that cannot be stored; EtcdscopeError `edit.invalid` with a `reason`
+ * (`notText`, `badJson` with `line` and `column`, `brokenText` with these and its `language`, `notEditable`,
+ * `notInEncoding`, `notRecognized`) for other values.
  */
 export async function encodeDocument(
   text: DocumentText,
@@ -97,14 +107,18 @@ export async function recordEdit(
     return edited;
   }
   const decoded = decodeValue(key, edited);
-  const [before, after] = [wholeObject(decodeValue(key, stored)), wholeObject(decoded)];
+  const before = wholeObject(decodeValue(key, stored));
+  const after = wholeObject(decoded);
   const object = before && after && withManager(before, after, kubernetesTime());
   return !object || object === after
     ? edited
     : encodeEditInThread(decoded, renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
 }
 
-/** As {@link encodeDocument}, without the manager: for a value that is only checked or compared, or written after a question. */
+/**
+ * As {@link encodeDocument}, without the manager: for a value that is only checked or compared, or written after a
+ * question.
+ */
 export async function encodeUnrecorded(
   text: DocumentText,
   stored: Uint8Array | undefined,
@@ -252,8 +266,8 @@ export interface CurrentValue {
 type MergedContents = readonly [before: DecodedValue, mine: DecodedValue, theirs: DecodedValue];
 
 /**
- * Applies an edit to the current value, field by field. Returns undefined unless all three values are plain JSON, or Kubernetes objects
- * of the same version and kind.
+ * Applies an edit to the current value, field by field. Returns undefined unless all three values are plain JSON, or
+ * Kubernetes objects of the same version and kind.
  * @throws EditError if the result cannot be stored.
  */
 export async function mergeDocument(
@@ -292,7 +306,10 @@ async function mergeObjects(
   };
 }
 
-/** Plain JSON has no uid, so only its key shows that it was replaced, such as the record of a lock by that of the next holder. */
+/**
+ * Plain JSON has no uid, so only its key shows that it was replaced, such as the record of a lock by that of the next
+ * holder.
+ */
 async function mergePlainJson(contents: MergedContents, isRecreated: boolean): Promise<MergedDocument | undefined> {
   const [before, mine, theirs] = contents.map(findPlainJson);
   const merged = before && mine && theirs && (await mergeJsonInThread(before, mine, theirs));
@@ -337,7 +354,9 @@ interface TextPosition {
   readonly column: number;
 }
 
-/** Returns the position of a byte in a UTF-8 text, as an editor counts it: a line ends with `\n`, `\r\n` or a lone `\r`. */
+/**
+ * Returns the position of a byte in a UTF-8 text, as an editor counts it: a line ends with `\n`, `\r\n` or a lone `\r`.
+ */
 export function positionOfByte(content: Uint8Array, offset: number): TextPosition {
   const before = new TextDecoder('utf-8', { ignoreBOM: true }).decode(content.subarray(0, offset));
   const text = before.replace(/^\ufeff/, '');

@@ -15,7 +15,10 @@ import { type Hazard, unlessDenied } from './hazard';
 interface Group {
   readonly encryption: Encryption;
   readonly resource: string;
-  /** What the given configuration says. `current`: it would write them so. `unproven`: there is none, or it has them under an earlier key. */
+  /**
+   * What the given configuration says. `current`: it would write them so. `unproven`: there is none, or it has them
+   * under an earlier key.
+   */
   readonly state: 'unreadable' | 'current' | 'unproven';
   readonly keys: Uint8Array[];
 }
@@ -23,7 +26,9 @@ interface Group {
 /** Each searches a resource for an encryption key. Further keys count as unused. */
 const maxSearches = 20;
 
-/** Finds values that an API server cannot read because of their encryption. It then cannot list their resource at all. */
+/**
+ * Finds values that an API server cannot read because of their encryption. It then cannot list their resource at all.
+ */
 export class EncryptionHazards {
   private readonly groups = new Map<string, Group>();
 
@@ -67,7 +72,10 @@ export class EncryptionHazards {
     return hazards;
   }
 
-  /** Returns true if nothing speaks for the key of encrypted values, while the resource has stored objects that show what is in use. */
+  /**
+   * Returns true if nothing speaks for the key of encrypted values, while the resource has stored objects that show
+   * what is in use.
+   */
   private async isContradicted({ encryption, state, keys }: Group): Promise<boolean> {
     const directory = findResourceDirectory(keys[0] as Uint8Array, this.reader.etcdPrefixes);
     if (!directory || encryption === plaintextProvider || state !== 'unproven') {
@@ -77,7 +85,10 @@ export class EncryptionHazards {
     return (stored?.count ?? 0) > 0;
   }
 
-  /** Only the stored objects show what the API servers have: the given configuration can be an old one that reads a backup. */
+  /**
+   * Only the stored objects show what the API servers have: the given configuration can be an old one that reads a
+   * backup.
+   */
   private async isUnused({ encryption, state, keys }: Group): Promise<boolean> {
     const isInUse = async (wanted?: Encryption) =>
       (await unlessDenied(isEncryptionInUse(this.reader, keys[0] as Uint8Array, wanted))) === true;
@@ -89,7 +100,10 @@ export class EncryptionHazards {
   }
 }
 
-/** Returns true if the keys of a configuration were tried in vain. A plugin that does not answer here can still answer an API server. */
+/**
+ * Returns true if the keys of a configuration were tried in vain. A plugin that does not answer here can still answer
+ * an API server.
+ */
 export function isDecryptionFailure(error: unknown): boolean {
   return hasCode(
     error,

@@ -1,15 +1,15 @@
 import { lineEndAt } from '../../core/base/lines';
 
 /**
- * Gives an edited text the line endings of the stored one. An editor uses a single kind of line ending for all lines, so if a
- * value mixes them, an edit would change lines that the user did not touch. Lines before the first change and after the last one
- * keep their stored line endings; changed lines keep those of the editor.
+ * Gives an edited text the line endings of the stored one. An editor uses a single kind of line ending for all lines,
+ * so if a value mixes them, an edit would change lines that the user did not touch. Lines before the first change and
+ * after the last one keep their stored line endings; changed lines keep those of the editor.
  *
- * A stored text without a line ending gets `\n`. With `files.eol`, or on Windows, the editor would write `\r\n`, which programs
- * that read values from etcd rarely expect.
+ * A stored text without a line ending gets `\n`. With `files.eol`, or on Windows, the editor would write `\r\n`, which
+ * programs that read values from etcd rarely expect.
  *
- * If the stored text has a single kind of line ending, the edited text is returned unchanged, so that users can change line
- * endings on purpose.
+ * If the stored text has a single kind of line ending, the edited text is returned unchanged, so that users can change
+ * line endings on purpose.
  */
 export function keepLineEndings(stored: string, edited: string): string {
   if (!/[\r\n]/.test(stored)) {
@@ -30,12 +30,14 @@ interface LineStart {
 }
 
 /**
- * Returns the start of the first lines that differ in more than their endings, or the ends of both texts. Creates no object per
- * line, because a text can have a million lines.
+ * Returns the start of the first lines that differ in more than their endings, or the ends of both texts. Creates no
+ * object per line, because a text can have a million lines.
  */
 function firstChange(stored: string, edited: string): LineStart {
-  let [startOfStored, startOfEdited] = [0, 0];
-  let [a, b] = [0, 0];
+  let startOfStored = 0;
+  let startOfEdited = 0;
+  let a = 0;
+  let b = 0;
   while (a < stored.length && b < edited.length) {
     if (isSameWithinLine(stored, a, edited, b)) {
       a++;
@@ -58,8 +60,10 @@ function firstChange(stored: string, edited: string): LineStart {
 
 /** Returns the start of the lines that are equal up to the ends of both texts, but no position before `start`. */
 function lastChange(stored: string, edited: string, start: LineStart): LineStart {
-  let [endOfSame, endOfSameEdited] = [stored.length, edited.length];
-  let [a, b] = [endOfSame, endOfSameEdited];
+  let endOfSame = stored.length;
+  let endOfSameEdited = edited.length;
+  let a = endOfSame;
+  let b = endOfSameEdited;
   while (a > start.stored && b > start.edited) {
     if (isSameWithinLine(stored, a - 1, edited, b - 1)) {
       a--;
@@ -80,7 +84,10 @@ function lastChange(stored: string, edited: string, start: LineStart): LineStart
   return isStart ? { stored: a, edited: b } : { stored: endOfSame, edited: endOfSameEdited };
 }
 
-/** Returns true if the characters are equal and not part of a line ending. This avoids calling `lineEndAt` for most characters. */
+/**
+ * Returns true if the characters are equal and not part of a line ending. This avoids calling `lineEndAt` for most
+ * characters.
+ */
 function isSameWithinLine(stored: string, a: number, edited: string, b: number): boolean {
   const code = stored.charCodeAt(a);
   return code === edited.charCodeAt(b) && code !== 0x0a && code !== 0x0d;
@@ -94,7 +101,9 @@ function lineEndBefore(text: string, offset: number): number {
   return lineEndAt(text, offset - 2) === 2 ? 2 : lineEndAt(text, offset - 1);
 }
 
-/** Joins parts of a text. A lone `\r` followed by an empty line would become a single `\r\n`, so it gets its own `\n`. */
+/**
+ * Joins parts of a text. A lone `\r` followed by an empty line would become a single `\r\n`, so it gets its own `\n`.
+ */
 function joinLines(parts: readonly string[]): string {
   return parts.reduce((text, part) => `${text}${text.endsWith('\r') && part.startsWith('\n') ? '\n' : ''}${part}`);
 }

@@ -174,7 +174,8 @@ async function checkedWrite(
     return refusal;
   }
   await options.interactive?.confirmObjection(review);
-  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
+  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the
+  // configuration yet.
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
   const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
   if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
@@ -324,14 +325,17 @@ async function planWrite(
         writeIgnoringStatus(objectReader(cluster, current), before, state =>
           current.put(key, value, { ...expectedState(state), lease }),
         );
-      const written = await (seconds ? withNewLease(current, seconds, write) : write());
+      const written = seconds ? await withNewLease(current, seconds, write) : await write();
       const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(written.revision));
       return singleOutcome(cluster, key, { ...written, value }, sentence);
     },
   };
 }
 
-/** Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise undefined. */
+/**
+ * Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise
+ * undefined.
+ */
 function withoutAddedLineEnd(
   key: Uint8Array,
   content: Uint8Array,

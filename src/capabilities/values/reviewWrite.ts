@@ -1,4 +1,7 @@
-/** What an API server would have refused or done with a value, and what can break a different program. The editor, Load Value and `put` all ask this. */
+/**
+ * What an API server would have refused or done with a value, and what can break a different program. The editor, Load
+ * Value and `put` all ask this.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { throwUnless } from '../../core/base/errors';
@@ -55,7 +58,10 @@ interface WrittenValues {
   readonly stored: Uint8Array | undefined;
 }
 
-/** Returns what speaks against a write. It reads the definition of a custom resource, or some neighbors of a key outside Kubernetes. */
+/**
+ * Returns what speaks against a write. It reads the definition of a custom resource, or some neighbors of a key outside
+ * Kubernetes.
+ */
 export async function reviewWrite(
   source: ObjectSource,
   target: ConnectionKey,
@@ -154,7 +160,10 @@ function formatSentence(change: FormatChange, exists: boolean): string {
     : l10n.t('The value ends with a line break, but those of the neighboring keys do not.');
 }
 
-/** Returns the refusals of a name or a namespace that is not that of the key. Bytes that are written as they are had no such check. */
+/**
+ * Returns the refusals of a name or a namespace that is not that of the key. Bytes that are written as they are had no
+ * such check.
+ */
 export function misplaced(
   described: RegistryKey | undefined,
   object: JsonObject,
@@ -211,7 +220,10 @@ async function validate(object: JsonObject, stored?: JsonObject, definition?: Js
 
 const fieldText = (path: FieldPath) => shortened(pathText(path));
 
-/** Returns the version that Kubernetes serves instead of one that it has removed, and the first release without the old one. */
+/**
+ * Returns the version that Kubernetes serves instead of one that it has removed, and the first release without the old
+ * one.
+ */
 export function successorOf(type: {
   readonly apiVersion: string;
   readonly kind: string;

@@ -22,7 +22,10 @@ const maxSamples = 16;
 /** Further groups count as unused. */
 const maxSearches = 20;
 
-/** Finds built-in objects with a group or a version that an API server may not know. It then cannot list their resource at all. */
+/**
+ * Finds built-in objects with a group or a version that an API server may not know. It then cannot list their resource
+ * at all.
+ */
 export class VersionHazards {
   private readonly groups = new Map<string, Group>();
 
@@ -68,7 +71,9 @@ export class VersionHazards {
     return hazards;
   }
 
-  /** The release of the cluster is unknown, and can be newer than our tables. What it has stored shows what it reads. */
+  /**
+   * The release of the cluster is unknown, and can be newer than our tables. What it has stored shows what it reads.
+   */
   private async isInUse({ apiVersion, directory }: Group, options: CallOptions): Promise<boolean> {
     const { keyValues } = await this.reader.range({ ...prefixRange(directory), limit: maxSamples }, options);
     for (const { key, value } of keyValues) {

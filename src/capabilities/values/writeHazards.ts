@@ -1,4 +1,7 @@
-/** What a write does to the rest of a Kubernetes cluster. Save, put, restore, import, copy, move, replace and Undo all ask this. */
+/**
+ * What a write does to the rest of a Kubernetes cluster. Save, put, restore, import, copy, move, replace and Undo all
+ * ask this.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes } from '../../core/base/bytes';
@@ -51,10 +54,15 @@ export type CheckedWrites = Iterable<CheckedWrite> | AsyncIterable<CheckedWrite>
 const maxPluginCalls = 1000;
 const definitionsAtOnce = 8;
 
-/** The API server itself acts on these, and relies on their being valid: that of Kubernetes 1.34.3 crashed otherwise. */
+/**
+ * The API server itself acts on these, and relies on their being valid: that of Kubernetes 1.34.3 crashed otherwise.
+ */
 const kindsOfApiServer: ReadonlySet<unknown> = new Set(['APIService', 'FlowSchema', 'PriorityLevelConfiguration']);
 
-/** Reads the values of some writes once, and keeps only what can be compared with the cluster again right before they are made. */
+/**
+ * Reads the values of some writes once, and keeps only what can be compared with the cluster again right before they
+ * are made.
+ */
 export class WriteHazards {
   private readonly written = new Set<string>();
   /** The custom resources, by their definition and version. */
@@ -104,7 +112,10 @@ export class WriteHazards {
     return hazards;
   }
 
-  /** Returns the hazards for the cluster as it is now. @throws whatever the reader throws, except for missing permissions. */
+  /**
+   * Returns the hazards for the cluster as it is now.
+   * @throws whatever the reader throws, except for missing permissions.
+   */
   async find(options: CallOptions = {}): Promise<readonly Hazard[]> {
     const found = await Promise.all([
       this.encryption?.find() ?? [],
@@ -248,7 +259,9 @@ export class WriteHazards {
     return isRead ? [{ code: 'undecodable', isBlocking: true, keys, sentence }] : [];
   }
 
-  /** Deleting either of two Services with the same address releases it for a third one (seen with Kubernetes 1.34.3). */
+  /**
+   * Deleting either of two Services with the same address releases it for a third one (seen with Kubernetes 1.34.3).
+   */
   private async checkAddresses(options: CallOptions): Promise<readonly Hazard[]> {
     const { reader } = this.target;
     const codec = {
@@ -278,7 +291,8 @@ export class WriteHazards {
 
   private async checkParents({ signal }: CallOptions): Promise<readonly Hazard[]> {
     const parents = [...this.children.values()].filter(({ key }) => !this.written.has(keyText(key)));
-    // Each API server creates this namespace. Without it, the namespaces are elsewhere, as for Events or the objects of OpenShift.
+    // Each API server creates this namespace. Without it, the namespaces are elsewhere, as for Events or the objects of
+    // OpenShift.
     const landmark = (prefix: string) => ({ key: bytesFromText(`${prefix}/namespaces/kube-system`) });
     const wanted = [...parents, ...Array.from(new Set(parents.map(({ prefix }) => prefix)), landmark)];
     const readExisting = async () => {

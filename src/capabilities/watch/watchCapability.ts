@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { interleave } from '../../core/base/interleave';
 import { type KeyRange, later, prefixRange } from '../../core/base/keyValue';
@@ -24,7 +25,8 @@ import { collectPage, type Listed, limitField, pageText } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import type { ClusterSource } from '../source';
 
-const [defaultSeconds, maxSeconds] = [5, 60];
+const defaultSeconds = 5;
+const maxSeconds = 60;
 const seconds: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxSeconds;
 
 const input = inputOf({
@@ -60,7 +62,10 @@ export interface Watched {
 /** Milliseconds of silence after which a watch with an end asks whether its replay is complete. */
 const replaySilence = 400;
 
-/** Yields writes and states of the connection: an error sentence when the watch is interrupted, an empty string when it is established. */
+/**
+ * Yields writes and states of the connection: an error sentence when the watch is interrupted, an empty string when it
+ * is established.
+ */
 async function* watch(
   source: ClusterSource,
   input: Input,
@@ -81,7 +86,7 @@ async function* watch(
   const reached = ranges.map(() => since ?? newest);
   const ended = new AbortController();
   const timer = input.seconds === undefined ? undefined : setTimeout(() => ended.abort(), input.seconds * 1000);
-  const signal = AbortSignal.any([ended.signal, ...(context.signal ? [context.signal] : [])]);
+  const signal = AbortSignal.any(presentItems([ended.signal, context.signal]));
   try {
     const options = {
       previous: true,
@@ -178,7 +183,8 @@ function unfinishedText(): string {
 
 function streamOf(lineOf: (write: Write) => string) {
   return async function* (source: ClusterSource, input: Input, context: RunContext) {
-    let [written, isInterrupted] = [0, false];
+    let written = 0;
+    let isInterrupted = false;
     for await (const each of watch(source, input, context, () => context.warn?.(unfinishedText()))) {
       if (typeof each !== 'string') {
         yield lineOf(each);
@@ -201,7 +207,8 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   input,
   run: async (source, { seconds = defaultSeconds, ...input }, context) => {
     let isInterrupted = true;
-    const [notes, gaps]: [string[], string[]] = [[], []];
+    const notes: string[] = [];
+    const gaps: string[] = [];
     async function* writes(): AsyncGenerator<Write> {
       const noting = { ...context, warn: (note: string) => notes.push(note) };
       for await (const each of watch(source, { ...input, seconds }, noting, () => gaps.push(unfinishedText()))) {

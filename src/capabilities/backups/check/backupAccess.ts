@@ -36,7 +36,9 @@ export interface Examination {
   readonly time?: number | undefined;
 }
 
-/** A location is a path, `HOST:PATH` for ssh, or `-` for the pipe. All methods throw `EtcdscopeError`, also `cancelled`. */
+/**
+ * A location is a path, `HOST:PATH` for ssh, or `-` for the pipe. All methods throw `EtcdscopeError`, also `cancelled`.
+ */
 export interface BackupStorage {
   /** Returns a file, or the newest files in a folder and its subfolders, and how many more there are. */
   list(

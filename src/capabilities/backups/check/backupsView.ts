@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { buildTable } from '../../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { ageText, bytesText, numberText, shortened } from '../../../report/messageText';
@@ -148,11 +149,11 @@ export function backupsView(survey: BackupSurvey): ReportView<BackupsButton> {
         [hasLocation && newest, 'drill', l10n.t('Run a Restore Drill')],
       ),
     ],
-    sections: [
-      ...(newest ? [checkSection(l10n.t('The Newest Backup'), newest)] : []),
-      ...(good && good !== newest ? [checkSection(l10n.t('The Newest Good Backup'), good)] : []),
-      ...(rows.length > 0 ? [listSection(survey)] : []),
-    ],
+    sections: presentItems([
+      newest && checkSection(l10n.t('The Newest Backup'), newest),
+      good && good !== newest && checkSection(l10n.t('The Newest Good Backup'), good),
+      rows.length > 0 && listSection(survey),
+    ]),
     actions: [
       { id: 'scheduleBackups', label: l10n.t('Schedule…') },
       { id: exportAction, label: l10n.t('Export…') },
@@ -176,10 +177,11 @@ function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection<
   const table = buildTable(rows, [
     {
       title: l10n.t('Name'),
-      cell: ({ location, name, increments }) => [
-        { code: shortened(locations.length > 1 ? location : name) },
-        ...(increments ? [` ${l10n.t('+ {0} incremental', numberText(increments))}`] : []),
-      ],
+      cell: ({ location, name, increments }) =>
+        presentItems([
+          { code: shortened(locations.length > 1 ? location : name) },
+          increments ? ` ${l10n.t('+ {0} incremental', numberText(increments))}` : undefined,
+        ]),
     },
     { title: l10n.t('Time'), cell: ({ time }) => (time === undefined ? '' : utcTimeText(time)) },
     { title: l10n.t('Size'), cell: ({ bytes }) => (areFiles ? bytesText(bytes) : ''), isNumber: true },

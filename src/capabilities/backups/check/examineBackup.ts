@@ -29,7 +29,10 @@ export interface BackupExtras {
   readonly ownPki: PkiFiles | undefined;
 }
 
-/** Runs all checks that require the content of a backup, except the drill. @throws EtcdscopeError if the file cannot be read. */
+/**
+ * Runs all checks that require the content of a backup, except the drill.
+ * @throws EtcdscopeError if the file cannot be read.
+ */
 export async function examineBackup(
   backup: SnapshotSource,
   { chain, ownPki }: BackupExtras,
@@ -56,7 +59,9 @@ export async function examineBackup(
   const checks = [...judged];
   for (const [id, judge] of Object.entries(judges)) {
     const judgment = await judge().catch(error => judgeFailure('unknown', error));
-    checks.push(...(judgment ? [{ id: id as BackupCheck['id'], ...judgment }] : []));
+    if (judgment) {
+      checks.push({ id: id as BackupCheck['id'], ...judgment });
+    }
   }
   const time = chain?.time ?? (await timeOfRevision(backup.reader, backup.file.revision, { signal }))?.from;
   return { description, checks, time };

@@ -3,11 +3,17 @@ import { knownRegistries, namespaceKeys } from '../../knownRegistries';
 import type { FileSource } from '../../source';
 import { type EncryptedSamples, sampleEncryptedValues } from '../restoreGuide/snapshotNeeds';
 
-/** What a snapshot has, and what it requires of the machines that restore it. A repair and a check of backups both decide by this. */
+/**
+ * What a snapshot has, and what it requires of the machines that restore it. A repair and a check of backups both
+ * decide by this.
+ */
 export interface BackupContent {
   readonly hasKubernetes: boolean;
   readonly samples: EncryptedSamples;
-  /** The value in which Kubernetes has published the certificate of its CA; undefined if there is none, or if it is encrypted. */
+  /**
+   * The value in which Kubernetes has published the certificate of its CA; undefined if there is none, or if it is
+   * encrypted.
+   */
   readonly publishedCa: string | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** The one judgment of a backup by its own content. The check, a rebuild, a restore plan and a repair all take it from here. */
+/**
+ * The one judgment of a backup by its own content. The check, a rebuild, a restore plan and a repair all take it from
+ * here.
+ */
 
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
@@ -30,7 +33,10 @@ export interface JudgedBackup {
   readonly fault: BackupCheck | undefined;
 }
 
-/** Reads a whole backup. @throws EtcdscopeError as `describeSnapshot`; `snapshot.notUnpacked` for a chain without a full backup. */
+/**
+ * Reads a whole backup.
+ * @throws EtcdscopeError as `describeSnapshot`; `snapshot.notUnpacked` for a chain without a full backup.
+ */
 export async function judgeBackup(file: BackupFile, options: JobOptions): Promise<JudgedBackup> {
   const { chain, kine } = file;
   const description = await describeBackup(file, options);

@@ -1,6 +1,7 @@
 /** The backups that a cluster knows of. Their locations are hostile text, which is shown, and never opened. */
 
 import { bytesFromText } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
@@ -16,7 +17,10 @@ export interface BackupRecord {
 /** k3s keeps five for each server by default, and as many in S3. */
 const maxRecords = 1000;
 
-/** Returns the records of k3s and RKE2, and that of the CronJob of Schedule Backups, the newest first. @throws any error of the reader. */
+/**
+ * Returns the records of k3s and RKE2, and that of the CronJob of Schedule Backups, the newest first.
+ * @throws any error of the reader.
+ */
 export async function readBackupRecords(reader: KeyspaceReader, signal: AbortSignal): Promise<readonly BackupRecord[]> {
   const results = await reader.ranges(
     [
@@ -43,8 +47,8 @@ function readCronJob(object: JsonValue | undefined): readonly BackupRecord[] {
   const [succeeded, started] = ['lastSuccessfulTime', 'lastScheduleTime'].map(field => timeAt(object, 'status', field));
   const hasFailed =
     started !== undefined && started > (succeeded ?? 0) && objectsAt(object, 'status', 'active').length === 0;
-  return [
-    ...(succeeded === undefined ? [] : [{ name, time: succeeded, hasFailed: false }]),
-    ...(hasFailed ? [{ name, time: started, hasFailed }] : []),
-  ];
+  return presentItems([
+    succeeded !== undefined && { name, time: succeeded, hasFailed: false },
+    hasFailed && { name, time: started, hasFailed },
+  ]);
 }

@@ -1,4 +1,7 @@
-/** A snapshot does not have the keys with which the certificates and tokens of Kubernetes are signed. They are only read into memory. */
+/**
+ * A snapshot does not have the keys with which the certificates and tokens of Kubernetes are signed. They are only read
+ * into memory.
+ */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
@@ -10,7 +13,9 @@ import type { BackupStorage, Judgment } from './backupAccess';
 import { type BackupContent, isOtherAuthority } from './inspectBackup';
 import { judgeFailure } from './judgeFailure';
 
-/** The CA of etcd has the same names, and can be replaced without invalidating anything outside of the control plane. */
+/**
+ * The CA of etcd has the same names, and can be replaced without invalidating anything outside of the control plane.
+ */
 const pkiFile = /(?:^|(?<!(?:^|\/)etcd)\/)(?:ca\.crt|ca\.key|sa\.key)$/;
 const maxReads = 20;
 const maxBytes = 16 * 1024 ** 2;
@@ -18,13 +23,19 @@ const maxBytes = 16 * 1024 ** 2;
 /** By their paths. */
 export type PkiFiles = ReadonlyMap<string, Buffer>;
 
-/** Returns the CA and its keys in the archive of a backup; undefined if it has none. @throws what `unpackError` translates. */
+/**
+ * Returns the CA and its keys in the archive of a backup; undefined if it has none.
+ * @throws what `unpackError` translates.
+ */
 export async function readOwnPki(archive: string): Promise<PkiFiles | undefined> {
   const files = await readSmallEntries(archiveEntries(archive), pkiFile);
   return [...files.keys()].some(path => path.endsWith('ca.key')) ? files : undefined;
 }
 
-/** @param location A folder or a tar archive with a copy of /etc/kubernetes/pki, a folder of such copies, or what the backup itself has. */
+/**
+ * @param location A folder or a tar archive with a copy of /etc/kubernetes/pki, a folder of such copies, or what the
+ * backup itself has.
+ */
 export async function judgeSavedPki(
   content: BackupContent,
   location: string | PkiFiles | undefined,

@@ -1,6 +1,7 @@
 /** Answers "could I restore today?" for the command, the health check and the Overview. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { hasCode, throwIfUnexpected } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { isUnsupported } from '../../../core/snapshot/archive/fileFormat';
@@ -40,8 +41,12 @@ export interface SurveyRequest extends Expectations {
   readonly signal: AbortSignal;
 }
 
-/** If a key is missing, all backups fail, and each can take minutes. Archives that turn out to be no backups count only as opened. */
-const [maxExamined, maxOpened] = [5, 20];
+/**
+ * If a key is missing, all backups fail, and each can take minutes. Archives that turn out to be no backups count only
+ * as opened.
+ */
+const maxExamined = 5;
+const maxOpened = 20;
 /** Milliseconds by which the clocks of two machines can differ. */
 const clockTolerance = 5 * 60_000;
 /** A defragmentation often frees half of a database. */
@@ -94,7 +99,9 @@ export async function surveyBackups(
     }
     const checked = await checkRow(access, row, listed.slice(index + 1), request);
     rows.push(checked);
-    opened.push(...(row.state === 'unread' ? [checked] : []));
+    if (row.state === 'unread') {
+      opened.push(checked);
+    }
   }
   return {
     locations,
@@ -127,7 +134,7 @@ async function checkRow(
     examination.time === undefined ? l10n.t('by the name or the date of its file') : l10n.t('by its content'),
   );
   const isSizeJudged = checks.some(({ id, level }) => id === 'size' || (id === 'integrity' && level === 'bad'));
-  return { ...row, time, checks: [age, ...checks, ...(isSizeJudged ? [] : [judgeFileSize(row, older)])] };
+  return { ...row, time, checks: presentItems([age, ...checks, !isSizeJudged && judgeFileSize(row, older)]) };
 }
 
 /** Returns undefined for an archive with something else. */

@@ -7,8 +7,8 @@ import { describeLeftOut } from '../../leftOutParts';
 import { judgeBackup } from '../check/judgeBackup';
 
 /**
- * Returns why the backups among some sources are not usable as they are, as sentences. Several sources check each other, so of those only
- * the parts count that are left out.
+ * Returns why the backups among some sources are not usable as they are, as sentences. Several sources check each
+ * other, so of those only the parts count that are left out.
  * @throws EtcdscopeError as `judgeBackup`.
  */
 export async function listFaults(
@@ -31,7 +31,10 @@ export async function listFaults(
   }
 }
 
-/** Returns the revision of a full backup whose users and roles the result has: incremental backups do not record their changes. */
+/**
+ * Returns the revision of a full backup whose users and roles the result has: incremental backups do not record their
+ * changes.
+ */
 export function findUsersFrom(sources: readonly RebuildSource[], account: RebuildAccount): number | undefined {
   const base = sources.find(({ chain }) => chain?.base)?.chain?.base;
   const isOutdated = base && !account.log && base.users.length > 0 && base.status.revision < account.revision;

@@ -1,6 +1,7 @@
 /** What reports about changes and deletions offer: the whole cluster as it was before them. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellWord';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { ReportSection } from '../../../report/reportView';
@@ -28,14 +29,14 @@ export function beforeThisSections(
     return [];
   }
   const from = (files.length > 0 ? files : ['NOW.db']).map(path => `--from ${shellWord(path)}`).join(' ');
-  const text = [
+  const text = presentItems([
     l10n.t(
       'This writes a snapshot of the whole cluster, and says which later writes it discards. Restoring single objects with etcdscope restore is usually enough.',
     ),
-    ...(files.length > 0
-      ? []
-      : [l10n.t('First save NOW.db with etcdscope snapshot save, before the next compaction.')]),
-  ];
+    files.length > 0
+      ? undefined
+      : l10n.t('First save NOW.db with etcdscope snapshot save, before the next compaction.'),
+  ]);
   const findings = moments.map(({ name, revision }) => ({
     level: 'information' as const,
     title: name,

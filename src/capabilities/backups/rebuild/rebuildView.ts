@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../../core/base/collections';
+import { groupBy, presentItems } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellWord';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
@@ -37,7 +37,9 @@ export interface Rebuilt extends RebuildAccount {
   readonly faults?: readonly string[];
   /** The last revision of a store, if its later parts were not read. */
   readonly unreadUpTo?: number | undefined;
-  /** If a time was asked for: when the revision is last known to have been the current one, in milliseconds since 1970. */
+  /**
+   * If a time was asked for: when the revision is last known to have been the current one, in milliseconds since 1970.
+   */
   readonly knownAt?: number | undefined;
 }
 
@@ -87,11 +89,11 @@ export function rebuildView(rebuilt: Rebuilt): ReportView<RebuildButton> {
   ];
   return {
     title: l10n.t('Rebuild Snapshot'),
-    facts: [
+    facts: presentItems([
       path ?? basename(sources[0] ?? ''),
       l10n.t('revision {0}', numberText(revision)),
-      ...(digest ? [digestText(digest)] : []),
-    ],
+      digest ? digestText(digest) : undefined,
+    ]),
     ...(notices.length > 0 && { notice: [notices.join(' ')] }),
     verdict: decideVerdict(rebuilt, findings),
     verdictActions: [
@@ -405,7 +407,7 @@ function discardedSection({ keys, revision, lastRevision, discardedUserChanges }
   };
   return {
     title: l10n.t('What Is Discarded'),
-    findings: [
+    findings: presentItems([
       finding(
         'warning',
         l10n.t('Later writes in the revisions {from} to {to}: {writes}, to {keys}', names),
@@ -414,8 +416,8 @@ function discardedSection({ keys, revision, lastRevision, discardedUserChanges }
         ),
         keys.discarded,
       ),
-      ...(discardedUserChanges > 0 ? [userChangesFinding(discardedUserChanges)] : []),
-    ],
+      discardedUserChanges > 0 && userChangesFinding(discardedUserChanges),
+    ]),
   };
 }
 
@@ -437,26 +439,22 @@ function contentTexts({
   clearedAlarms,
   log,
 }: Rebuilt): readonly string[] {
-  return [
+  return presentItems([
     compactRevision >= revision
       ? l10n.t('No history: it is compacted at its last revision.')
       : l10n.t('The history of the revisions {0}.', rangesText([{ from: Math.max(1, compactRevision), to: revision }])),
-    ...(keys.omitted > 0 ? [l10n.t('Left out on request: {0}.', keysText(keys.omitted))] : []),
-    ...(log?.isRestUnacknowledged && log.uncommitted.requests > 0
-      ? [
-          l10n.t(
-            'Requests that are omitted because they never reached a majority of the members: {0}.',
-            numberText(log.uncommitted.requests),
-          ),
-        ]
-      : []),
+    keys.omitted > 0 && l10n.t('Left out on request: {0}.', keysText(keys.omitted)),
+    log?.isRestUnacknowledged &&
+      log.uncommitted.requests > 0 &&
+      l10n.t(
+        'Requests that are omitted because they never reached a majority of the members: {0}.',
+        numberText(log.uncommitted.requests),
+      ),
     isAuthEnabled
       ? l10n.t('Leases, users and roles. Authentication is on.')
       : l10n.t('Leases, users and roles. Authentication is off.'),
-    ...(clearedAlarms.length > 0
-      ? [l10n.t('These alarms are cleared: {0}.', firstNames(clearedAlarms, maxNamed, nameText))]
-      : []),
-  ];
+    clearedAlarms.length > 0 && l10n.t('These alarms are cleared: {0}.', firstNames(clearedAlarms, maxNamed, nameText)),
+  ]);
 }
 
 function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose[] {
@@ -465,10 +463,10 @@ function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose
   const logText = log?.isCorrupted
     ? l10n.t('a corrupted log. The Raft entries {0} match their checksums.', entries)
     : l10n.t('a log with the Raft entries {0}, which match their checksums.', entries);
-  return [
+  return presentItems([
     ...databases.map(database => about(database.source, databaseText(database))),
     ...databases.flatMap(({ source, walFile }) => (walFile ? [about(source, walFileText(walFile))] : [])),
-    ...(log ? [about(log.source, logText)] : []),
+    log && about(log.source, logText),
     ...(log?.others.used ?? []).map(source => about(source, l10n.t('its log completes and confirms that one.'))),
     ...(log?.others.unused ?? []).map(source =>
       about(source, l10n.t('its log ends before the other one begins, and was not used.')),
@@ -481,7 +479,7 @@ function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose
             keysText(keys.unchecked),
           ),
     ],
-  ];
+  ]);
 }
 
 function databaseText({ revisions, digest, isCorrupted }: DatabaseAccount): string {

@@ -82,7 +82,8 @@ export const restoreGuideCapability: Capability<
 };
 
 /**
- * Returns the plan for restoring a cluster, completed with the name, the format and the content of a snapshot or a data directory.
+ * Returns the plan for restoring a cluster, completed with the name, the format and the content of a snapshot or a data
+ * directory.
  * @throws EtcdscopeError the errors of `judgeBackup` and `rebuildSnapshot`.
  */
 async function prepareRestoreGuide(
@@ -155,7 +156,10 @@ async function planForMember(
   };
 }
 
-/** Returns nothing for an archive. The step that rebuilds the snapshot unpacks it, and can only be more certain than the plan. */
+/**
+ * Returns nothing for an archive. The step that rebuilds the snapshot unpacks it, and can only be more certain than the
+ * plan.
+ */
 async function unpackedSources(name: string): Promise<readonly RebuildSource[]> {
   if ((await stat(name)).isDirectory()) {
     return [{ name, ...(await findMemberFiles(name)) }];

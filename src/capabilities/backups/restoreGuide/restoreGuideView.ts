@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellWord';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { hostOf } from '../../../core/nodes/urlParts';
@@ -31,21 +32,21 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
   }
   return {
     title: l10n.t('Restore Plan'),
-    facts: [
+    facts: presentItems([
       name,
       l10n.t('revision {revision}', { revision: numberText(description.status.revision) }),
-      ...('keys' in description.status ? [keysText(description.status.keys)] : []),
-      ...(cluster ? [l10n.t("for '{name}'", { name: cluster.name })] : []),
-    ],
+      'keys' in description.status && keysText(description.status.keys),
+      cluster && l10n.t("for '{name}'", { name: cluster.name }),
+    ]),
     ...(untried && { notice: [untried] }),
     verdict: obstacleVerdict(plan) ?? verdict(plan),
-    sections: [
+    sections: presentItems([
       lossSection(plan),
-      ...(description.isAuthEnabled ? [authSection()] : []),
+      description.isAuthEnabled && authSection(),
       needsSection(plan),
-      ...(distributionOf(plan).execution && plan.sources.length <= 1 ? [repairSection(plan)] : []),
+      distributionOf(plan).execution && plan.sources.length <= 1 && repairSection(plan),
       ...restoreSections(plan),
-    ],
+    ]),
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('New Plan…') },

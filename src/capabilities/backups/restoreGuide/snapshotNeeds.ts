@@ -36,7 +36,10 @@ interface Sample {
   readonly resource: GroupResource | undefined;
   /** Undefined for plaintext. */
   readonly keyName: string | undefined;
-  /** The oldest and the newest, if they are encrypted. If the secret of a key was ever replaced, one of the two shows it. */
+  /**
+   * The oldest and the newest, if they are encrypted. If the secret of a key was ever replaced, one of the two shows
+   * it.
+   */
   readonly values: KeyValue[];
 }
 
@@ -97,8 +100,9 @@ function keepIfOutermost(values: KeyValue[], keyValue: KeyValue): number {
 }
 
 /**
- * Returns what a configuration lacks, or has with a different secret, for an API server to read the samples: names of keys, and `identity`
- * for plaintext. If other resources are readable with it, a name is followed by those that are not. It asks no KMS plugin.
+ * Returns what a configuration lacks, or has with a different secret, for an API server to read the samples: names of
+ * keys, and `identity` for plaintext. If other resources are readable with it, a name is followed by those that are
+ * not. It asks no KMS plugin.
  */
 export async function findMissingKeys(
   { samples }: EncryptedSamples,

@@ -32,7 +32,10 @@ const input = inputOf({
   ignoreQuota: field.flag(l10n.t('Continue even if the database grows up to its quota while it is being sent.')),
 });
 
-/** Its effect is not `reads`: it does not change the cluster, but it writes every Secret to a file of the caller's choice. */
+/**
+ * Its effect is not `reads`: it does not change the cluster, but it writes every Secret to a file of the caller's
+ * choice.
+ */
 export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof input>, SavedResult> = {
   title: l10n.t('Save Snapshot'),
   description: l10n.t('Saves a snapshot to a file, verifies it, and says whether it contains Secrets in plaintext.'),

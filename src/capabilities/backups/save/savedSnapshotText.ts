@@ -87,7 +87,10 @@ function plaintextText({ plaintext, earlier }: AuditReport) {
     : undefined;
 }
 
-/** Returns undefined if every Secret is either plaintext or an encrypted one that can be read, as far as that was checked. */
+/**
+ * Returns undefined if every Secret is either plaintext or an encrypted one that can be read, as far as that was
+ * checked.
+ */
 function unprovenText({ total, plaintext, unreadable = 0, resources }: AuditReport) {
   const count = Math.max(
     unreadable,

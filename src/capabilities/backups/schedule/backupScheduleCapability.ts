@@ -65,8 +65,8 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
 };
 
 /**
- * The maximum number of Pods to read. The Pods of earlier backups can sort before those of etcd. If there are more, the user fills in the
- * image.
+ * The maximum number of Pods to read. The Pods of earlier backups can sort before those of etcd. If there are more, the
+ * user fills in the image.
  */
 const maxPods = 20;
 
@@ -88,8 +88,9 @@ export async function imageOfEtcd(
 }
 
 /**
- * Returns the images of the containers that kubeadm names `etcd`; none for encrypted values and for other pods, which can have the
- * same names. The kubelet adds the annotation to the pods that run from a manifest on its node, and kubeadm the label.
+ * Returns the images of the containers that kubeadm names `etcd`; none for encrypted values and for other pods, which
+ * can have the same names. The kubelet adds the annotation to the pods that run from a manifest on its node, and
+ * kubeadm the label.
  */
 function imagesOfEtcd({ object }: DecodedValue): readonly (JsonValue | undefined)[] {
   const isMirrorPod = textAt(object, 'metadata', 'annotations', 'kubernetes.io/config.mirror') !== undefined;

@@ -34,8 +34,8 @@ export const scriptPath = '/usr/local/sbin/etcd-backup';
 const passwordFile = '/etc/etcd-backup.env';
 
 /**
- * The name of a snapshot that is not checked yet. The next backup overwrites what an interrupted one left, so that the disk does not
- * fill up: etcd often has its data on the same one.
+ * The name of a snapshot that is not checked yet. The next backup overwrites what an interrupted one left, so that the
+ * disk does not fill up: etcd often has its data on the same one.
  */
 export const incompleteFile = 'incomplete.db';
 
@@ -51,6 +51,8 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     ['KEY', tls?.keyFile],
     ['USER', username],
   ] as const;
+  const passwordLines = username ? readPassword() : [];
+  const pkiLines = savesPki ? savePki() : [];
   return lines(
     '#!/bin/sh',
     ...comment(l10n.t('etcd-backup: saves a snapshot of {cluster}.', { cluster: nameText(name) })),
@@ -77,7 +79,7 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     ),
     `set -- ${endpoints.map(shellWord).join(' ')}`,
     ...variables.flatMap(([variable, value]) => (value ? [`export ETCDCTL_${variable}=${shellWord(value)}`] : [])),
-    ...(username ? readPassword() : []),
+    ...passwordLines,
     '',
     ...copyFunction(),
     '',
@@ -117,14 +119,14 @@ export function backupScript({ connection, schedule, savesPki }: BackupPlan, ins
     `run "$checker" snapshot status ${incompleteFile}`,
     '',
     ...keepSnapshot(copyToken()),
-    ...(savesPki ? savePki() : []),
+    ...pkiLines,
   );
 }
 
 /** Returns comments before the command that checks a member. */
 export function healthNote(): readonly string[] {
-  // Verified with etcd 3.5: without a quorum, `endpoint status` exits with 0. `endpoint health` also fails during a NOSPACE alarm, when a
-  // backup is needed most.
+  // Verified with etcd 3.5: without a quorum, `endpoint status` exits with 0. `endpoint health` also fails during a
+  // NOSPACE alarm, when a backup is needed most.
   return comment(
     l10n.t(
       'A member without a quorum still saves snapshots, but they lack recent changes. This check requires a quorum.',
@@ -193,8 +195,8 @@ export function copyFunction(): readonly string[] {
 export const failFunction: readonly string[] = ['fail() {', '  echo "etcd backup failed: $1" >&2', '  exit 1', '}'];
 
 /**
- * Returns the end of a script, in the folder of the backups: compares the digest of the new snapshot, gives it its final name,
- * deletes old ones and copies it. Runs in BusyBox as well.
+ * Returns the end of a script, in the folder of the backups: compares the digest of the new snapshot, gives it its
+ * final name, deletes old ones and copies it. Runs in BusyBox as well.
  * @param before What to do before old snapshots are deleted. The name of the new one is in `$snapshot`.
  */
 export function keepSnapshot(before: readonly string[] = []): readonly string[] {
@@ -236,7 +238,10 @@ export function pkiWarning(): string {
   );
 }
 
-/** Names the archive after its keys, so that those of a cluster that was set up anew do not replace the ones that older snapshots require. */
+/**
+ * Names the archive after its keys, so that those of a cluster that was set up anew do not replace the ones that older
+ * snapshots require.
+ */
 export function savePki(): readonly string[] {
   return [
     '',
@@ -251,7 +256,10 @@ export function savePki(): readonly string[] {
   ];
 }
 
-/** Copies the token of k3s and RKE2, which a restore on a new machine requires. It can change, so each snapshot has its own copy. */
+/**
+ * Copies the token of k3s and RKE2, which a restore on a new machine requires. It can change, so each snapshot has its
+ * own copy.
+ */
 function copyToken(): readonly string[] {
   return [
     ...comment(

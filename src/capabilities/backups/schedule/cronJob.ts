@@ -24,7 +24,10 @@ export interface ClusterEtcd {
   readonly image?: string | undefined;
 }
 
-/** An image with an optional tag and digest. The name has at most 255 characters, and the tag 128 (distribution/reference). */
+/**
+ * An image with an optional tag and digest. The name has at most 255 characters, and the tag 128
+ * (distribution/reference).
+ */
 const imageReference = /^(?!.{500})[\w.-]+(:\d+)?(\/[\w.-]+)*(:[\w.-]+)?(@sha256:[\da-f]{64})?$/;
 
 const endpoint = 'https://127.0.0.1:2379';
@@ -38,11 +41,11 @@ const etcdctl = [
 ];
 
 /**
- * Returns a CronJob for a control plane that was set up with kubeadm. It uses the endpoint and the certificates of kubeadm, because
- * those of the connection belong to a different machine.
+ * Returns a CronJob for a control plane that was set up with kubeadm. It uses the endpoint and the certificates of
+ * kubeadm, because those of the connection belong to a different machine.
  *
- * Kubernetes' images of etcd have no shell since 3.6.5 (kubernetes/kubernetes#134251), so the steps that require one run in a second
- * image.
+ * Kubernetes' images of etcd have no shell since 3.6.5 (kubernetes/kubernetes#134251), so the steps that require one
+ * run in a second image.
  */
 export function cronJobFiles({ connection, schedule, savesPki }: BackupPlan, etcd: ClusterEtcd): readonly BackupFile[] {
   const { image, version } = usableEtcd(etcd);
@@ -166,8 +169,8 @@ export function cronJobFiles({ connection, schedule, savesPki }: BackupPlan, etc
 }
 
 /**
- * Returns the image and its version if it can check snapshots. Since 3.6, only etcdutl can, which the images before 3.6.5 do not have
- * (etcd-io/etcd#13764, cluster/images/etcd/Makefile of Kubernetes).
+ * Returns the image and its version if it can check snapshots. Since 3.6, only etcdutl can, which the images before
+ * 3.6.5 do not have (etcd-io/etcd#13764, cluster/images/etcd/Makefile of Kubernetes).
  */
 function usableEtcd({ image = '', version = '' }: ClusterEtcd): ClusterEtcd {
   const isReference = imageReference.test(image);

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
 import type { KineOrigin } from '../../../core/snapshot/kine/convertKine';
 import { buildTable } from '../../../report/buildTable';
@@ -177,7 +178,7 @@ function integritySection(description: SnapshotDescription): ReportSection {
     .map(({ page, reason }) => l10n.t('page {page} ({reason})', { page: numberText(page), reason: reasons[reason] }));
   return {
     title: l10n.t('Integrity'),
-    items: [
+    items: presentItems([
       extraBytes > 0 ? extensionText(description) : digestTexts[digest],
       damage.unreadablePages === 0
         ? l10n.t('All pages in use are readable ({pages} pages in total).', { pages: numberText(pages) })
@@ -185,10 +186,9 @@ function integritySection(description: SnapshotDescription): ReportSection {
             count: numberText(damage.unreadablePages),
             pages: damaged.join(', '),
           }),
-      ...(validMetaPages === 1
-        ? [l10n.t('One of the two meta pages is corrupted, as after a crash. The other one is used.')]
-        : []),
-    ].map(prose),
+      validMetaPages === 1 &&
+        l10n.t('One of the two meta pages is corrupted, as after a crash. The other one is used.'),
+    ]).map(prose),
   };
 }
 
@@ -214,21 +214,19 @@ function clusterSection(description: SnapshotDescription): ReportSection {
   const { scheduledCompactRevision, finishedCompactRevision, downgradeTarget } = description;
   const unknown = l10n.t('not recorded');
   const count = (value: bigint | undefined, otherwise: string) => (value === undefined ? otherwise : numberText(value));
-  const rows: readonly (readonly [string, Prose])[] = [
+  const rows: readonly (readonly [string, Prose])[] = presentItems([
     [l10n.t('Cluster version'), [clusterVersion === undefined ? unknown : code(clusterVersion)]],
     [l10n.t('Storage version'), [storageVersion === undefined ? unknown : code(storageVersion)]],
-    ...(downgradeTarget === undefined ? [] : [[l10n.t('Downgrade target'), [code(downgradeTarget)]] as const]),
+    downgradeTarget !== undefined && ([l10n.t('Downgrade target'), [code(downgradeTarget)]] as const),
     [l10n.t('Consistent index'), [count(consistentIndex, unknown)]],
     [l10n.t('Term'), [count(term, unknown)]],
     [l10n.t('Compacted revision'), [count(finishedCompactRevision, l10n.t('none'))]],
-    ...(scheduledCompactRevision === finishedCompactRevision
-      ? []
-      : [[l10n.t('Compaction in progress to'), [count(scheduledCompactRevision, unknown)]] as const]),
+    scheduledCompactRevision !== finishedCompactRevision &&
+      ([l10n.t('Compaction in progress to'), [count(scheduledCompactRevision, unknown)]] as const),
     [l10n.t('Alarms'), named(alarms.map(({ alarm, memberId }) => `${alarm} (${memberId.toString(16)})`))],
-    ...(removedMembers.length === 0
-      ? []
-      : [[l10n.t('Removed members'), named(removedMembers.map(id => id.toString(16)))] as const]),
-  ];
+    removedMembers.length !== 0 &&
+      ([l10n.t('Removed members'), named(removedMembers.map(id => id.toString(16)))] as const),
+  ]);
   return { title: l10n.t('Cluster'), table: { rows: rows.map(([name, value]) => [[name], value]) } };
 }
 
@@ -306,7 +304,7 @@ function named(names: readonly string[]): Prose {
   if (names.length === 0) {
     return [l10n.t('none')];
   }
-  const first = names.slice(0, maxNamed).flatMap((name, index) => [...(index === 0 ? [] : [', ']), code(name)]);
+  const first = names.slice(0, maxNamed).flatMap((name, index) => presentItems([index !== 0 && ', ', code(name)]));
   return names.length > maxNamed ? [`${numberText(names.length)}: `, ...first, ', …'] : first;
 }
 

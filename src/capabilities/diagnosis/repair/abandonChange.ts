@@ -23,7 +23,9 @@ import { outdatedOutcome } from './repairOutcomes';
 import { asItems, type PlanText } from './repairView';
 import type { NodeSession, Survey } from './surveyNodes';
 
-/** Returns what the repair has left on each node. Of a journal that cannot be read, only stopped programs can be found. */
+/**
+ * Returns what the repair has left on each node. Of a journal that cannot be read, only stopped programs can be found.
+ */
 export async function planAbandoning(
   { openShell }: NodeSession,
   survey: Survey,

@@ -1,4 +1,7 @@
-/** Makes an action ready to be carried out: its data, its steps, and the checks that require asking. Nothing here changes a node. */
+/**
+ * Makes an action ready to be carried out: its data, its steps, and the checks that require asking. Nothing here
+ * changes a node.
+ */
 
 import type { Peer } from '../../../core/nodes/nodeSetup';
 import { nameRun } from '../../../core/nodes/nodeStep';
@@ -108,7 +111,10 @@ async function planFreeing({ access, signal }: NodeSession, { targets }: RepairA
   return freeSpaceChange(source, { quotaBytes }, signal);
 }
 
-/** Returns a refusal if a machine that is declared gone answers a survivor or this machine; otherwise, those that this machine could not ask. */
+/**
+ * Returns a refusal if a machine that is declared gone answers a survivor or this machine; otherwise, those that this
+ * machine could not ask.
+ */
 async function checkGone(
   { access, signal, openShell }: NodeSession,
   { plan, steps, nodes }: RepairRun,
@@ -145,7 +151,10 @@ export function losesWrites({ run: { plan, steps } }: PreparedAction): boolean {
   return discards && steps.some(({ part }) => part === 'reversible');
 }
 
-/** Returns a word for each surprise in a run that loses writes. They lengthen its confirmation, so that a prepared command does not pass. */
+/**
+ * Returns a word for each surprise in a run that loses writes. They lengthen its confirmation, so that a prepared
+ * command does not pass.
+ */
 export function listSurprises(prepared: PreparedAction): readonly string[] {
   const { data, repeats, notAsked = [] } = prepared;
   const words = [

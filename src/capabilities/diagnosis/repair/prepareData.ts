@@ -56,7 +56,10 @@ export async function prepareBackup(
   });
 }
 
-/** Takes the newest data of all machines. Its last requests are included, because the lost leader can have confirmed them. */
+/**
+ * Takes the newest data of all machines. Its last requests are included, because the lost leader can have confirmed
+ * them.
+ */
 export async function prepareSurvivors(
   session: NodeSession,
   survey: Survey,
@@ -94,7 +97,10 @@ export async function prepareSurvivors(
   });
 }
 
-/** Returns undefined if a broken member has no keys left. A failure of the connection or of this machine is no such case. */
+/**
+ * Returns undefined if a broken member has no keys left. A failure of the connection or of this machine is no such
+ * case.
+ */
 async function copyIfReadable({ access, signal }: NodeSession, node: NodeSetup): Promise<string | undefined> {
   try {
     const path = await access.copyData(node, signal);

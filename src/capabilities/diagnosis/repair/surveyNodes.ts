@@ -104,7 +104,10 @@ async function diagnoseWhenUnlocked({ access, signal, openShell }: NodeSession):
   return locked.length > 0 ? access.diagnose(signal) : diagnosis;
 }
 
-/** Checks copies of the files of the stopped members. One that has not been started since its fault has logged nothing about it. */
+/**
+ * Checks copies of the files of the stopped members. One that has not been started since its fault has logged nothing
+ * about it.
+ */
 async function findCorrupted(
   { access, signal, announce }: NodeSession,
   { states, causes }: Diagnosis,

@@ -23,7 +23,10 @@ export type Protection =
     })
   | (Encryption & {
       readonly kind: 'locked';
-      /** Why the value cannot be decrypted; absent if the connection has neither a configuration nor a plugin with that name. */
+      /**
+       * Why the value cannot be decrypted; absent if the connection has neither a configuration nor a plugin with that
+       * name.
+       */
       readonly error?: unknown;
     });
 
@@ -52,7 +55,9 @@ export interface OpenOptions {
 
 export interface SealOptions {
   readonly signal?: AbortSignal;
-  /** How the existing value is encrypted. This proves that the key belongs to an API server, even under a custom prefix. */
+  /**
+   * How the existing value is encrypted. This proves that the key belongs to an API server, even under a custom prefix.
+   */
   readonly replaces?: Encryption;
   /** Encrypts with the key of `replaces`, instead of the one that the API server would use. */
   readonly keepsKey?: boolean;
@@ -73,7 +78,10 @@ export interface AtRestValues extends Disposable {
    */
   seal(target: ConnectionKey, plaintext: Uint8Array, options?: SealOptions): Promise<SealedValue>;
 
-  /** Returns undefined without a readable configuration. Unlike `open`, the check accepts only what an API server would try. */
+  /**
+   * Returns undefined without a readable configuration. Unlike `open`, the check accepts only what an API server would
+   * try.
+   */
   providerCheck?(connectionId: string): Promise<ProviderCheck | undefined>;
 
   /**

@@ -42,7 +42,9 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
   private readonly disposables = new DisposableStore();
   private readonly vaults = new Map<string, ConnectionVault>();
 
-  /** @param changed called for connections whose file has changed, or whose settings name a different file or plugin. */
+  /**
+   * @param changed called for connections whose file has changed, or whose settings name a different file or plugin.
+   */
   constructor(
     private readonly services: VaultServices,
     private readonly changed: (connectionId: string) => void,

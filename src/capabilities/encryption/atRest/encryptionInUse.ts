@@ -15,7 +15,8 @@ const maxSearched = 2000;
 export const plaintextProvider: Encryption = { provider: 'identity', version: '', keyName: 'identity' };
 
 /**
- * Returns true if an object of the same resource as a key is encrypted, which means that an API server has loaded the encryption key.
+ * Returns true if an object of the same resource as a key is encrypted, which means that an API server has loaded the
+ * encryption key.
  * @param encryption Without it, any encryption counts. With {@link plaintextProvider}, only plaintext does.
  */
 export async function isEncryptionInUse(

@@ -4,8 +4,9 @@ import type { AtRest } from './atRestValues';
 import { ConnectionVaults } from './connectionVaults';
 
 /**
- * Returns what decrypts and encrypts values with the `encryptionConfigurationFile` and the `kmsPlugins` of a connection, whichever source they
- * are from. The file is read with the first value that requires it. Dispose the result to close the plugins.
+ * Returns what decrypts and encrypts values with the `encryptionConfigurationFile` and the `kmsPlugins` of a
+ * connection, whichever source they are from. The file is read with the first value that requires it. Dispose the
+ * result to close the plugins.
  */
 export function openAtRest({
   configuration,

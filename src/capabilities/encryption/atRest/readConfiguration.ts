@@ -26,7 +26,8 @@ export type KeyFile =
  * The result contains keys: use it and drop it, never write or log it.
  *
  * @param path absolute, or beginning with `~/`.
- * @throws EtcdscopeError `file.unreadable`, `encryption.noConfiguration`; ConfigurationError with each problem and its position.
+ * @throws EtcdscopeError `file.unreadable`, `encryption.noConfiguration`; ConfigurationError with each problem and its
+ * position.
  */
 export async function readKeyFile(path: string): Promise<KeyFile> {
   if ((await readFormat(path)).content === 'tar') {
@@ -83,7 +84,10 @@ export async function readHashedConfiguration(
   };
 }
 
-/** Returns a string that changes when the file does. @throws EtcdscopeError `file.unreadable` if the path is not a regular file. */
+/**
+ * Returns a string that changes when the file does.
+ * @throws EtcdscopeError `file.unreadable` if the path is not a regular file.
+ */
 export async function configurationVersion(path: string): Promise<string> {
   const { mtimeMs, size } = await withPurpose('encryptionConfiguration', statRegularFile(path));
   return `${size} ${mtimeMs}`;

@@ -10,8 +10,8 @@ import { nameText, numberText, shortened } from '../../../report/messageText';
 import type { AtRestState } from './auditView';
 
 /**
- * Returns true if plaintext objects of the resource are a problem: always for Secrets, for other resources if the configuration
- * encrypts them.
+ * Returns true if plaintext objects of the resource are a problem: always for Secrets, for other resources if the
+ * configuration encrypts them.
  */
 export type IsExpected = (resource: string) => boolean;
 
@@ -37,7 +37,10 @@ export function stateOf(
   return object.isStale ? 'stale' : encryptedState(hasConfiguration);
 }
 
-/** Returns the state of an encrypted object. Without a configuration nothing can be decrypted, so only its label is known. */
+/**
+ * Returns the state of an encrypted object. Without a configuration nothing can be decrypted, so only its label is
+ * known.
+ */
 export function encryptedState(hasConfiguration: boolean): AtRestState {
   return hasConfiguration ? 'encrypted' : 'labelled';
 }
@@ -62,7 +65,10 @@ export function atRestText({
   return [scheme, keyName && nameText(keyName)].filter(Boolean).join(' · ');
 }
 
-/** Returns a text such as `1 Secret`, `12 ConfigMaps` or `3 objects of widgets.example.com`; without a resource, `3 objects`. */
+/**
+ * Returns a text such as `1 Secret`, `12 ConfigMaps` or `3 objects of widgets.example.com`; without a resource,
+ * `3 objects`.
+ */
 export function countText(count: number, resource: string | undefined): string {
   const isOne = count === 1;
   switch (resource) {

@@ -1,6 +1,6 @@
 /**
- * The audit as a document that can be read on its own. It answers what an auditor asks: what was audited, when and how, how sure the
- * result is, and who can read the objects.
+ * The audit as a document that can be read on its own. It answers what an auditor asks: what was audited, when and how,
+ * how sure the result is, and who can read the objects.
  */
 import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';

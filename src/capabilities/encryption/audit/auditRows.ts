@@ -33,8 +33,8 @@ const urgency: Readonly<Record<AtRestState, number>> = {
 };
 
 /**
- * The objects of one audit, filtered and sorted for the table, one page at a time. The number of rows is limited; objects beyond
- * it are counted.
+ * The objects of one audit, filtered and sorted for the table, one page at a time. The number of rows is limited;
+ * objects beyond it are counted.
  */
 export class AuditRows {
   private readonly rows: AuditRow[] = [];
@@ -62,7 +62,10 @@ export class AuditRows {
     this.view = undefined;
   }
 
-  /** Changes encrypted objects to labelled ones if nothing proves more. @param unproven Resources, each with its text at rest. */
+  /**
+   * Changes encrypted objects to labelled ones if nothing proves more.
+   * @param unproven Resources, each with its text at rest.
+   */
   markLabelled(unproven: ReadonlySet<string>): void {
     for (const [id, row] of this.rows.entries()) {
       if (row.state === 'encrypted' && unproven.has(`${row.resource} ${row.atRest}`)) {
@@ -87,7 +90,9 @@ export class AuditRows {
     return { total: ids.length, rows };
   }
 
-  /** Returns the ids in the requested order. The last order is cached, because the table requests several pages of it. */
+  /**
+   * Returns the ids in the requested order. The last order is cached, because the table requests several pages of it.
+   */
   private ordered(order: Omit<ListQuery, 'from' | 'limit'>): readonly number[] {
     const of = JSON.stringify(order);
     if (this.view?.of !== of) {

@@ -88,7 +88,9 @@ function unfinishedVerdict(audit: UnfinishedAudit): Verdict {
   }
 }
 
-/** Returns the verdict that a restored tab shows until the audit runs again. It can be outdated, so it is never good. */
+/**
+ * Returns the verdict that a restored tab shows until the audit runs again. It can be outdated, so it is never good.
+ */
 export function earlierVerdict(verdict: SavedVerdict | undefined): Verdict {
   const detail = l10n.t(
     'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',

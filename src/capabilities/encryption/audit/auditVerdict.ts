@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { sumOf } from '../../../core/base/collections';
+import { presentItems, sumOf } from '../../../core/base/collections';
 import {
   type AuditReport,
   type ProviderCount,
@@ -38,12 +38,12 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
   const proof = proofOf(report);
   const wording = {
     ...headlineOf(report, proof, context),
-    detail: [
-      ...(report.policy?.isMet ? [l10n.t('The policy is met.')] : []),
+    detail: presentItems([
+      report.policy?.isMet && l10n.t('The policy is met.'),
       proofText(report, proof, context),
       ...notCheckedTexts(report),
-      ...(report.logged?.isComplete === false ? [l10n.t('A part of the write-ahead log could not be read.')] : []),
-    ]
+      report.logged?.isComplete === false && l10n.t('A part of the write-ahead log could not be read.'),
+    ])
       .filter(Boolean)
       .join(' '),
   };
@@ -170,8 +170,8 @@ function describeEarlierPlaintext(report: AuditReport, earlier: number): string 
 }
 
 /**
- * Returns how many objects are currently encrypted. Objects that could not be decrypted, because the configuration or the KMS
- * plugin is missing, only have a label and are counted separately.
+ * Returns how many objects are currently encrypted. Objects that could not be decrypted, because the configuration or
+ * the KMS plugin is missing, only have a label and are counted separately.
  */
 function currentText(
   { earlier: read }: AuditReport,
@@ -181,19 +181,16 @@ function currentText(
 ): string {
   const labelled = hasConfiguration ? unreachable : encrypted;
   const objects = countText(encrypted - labelled, only);
-  return [
-    ...(labelled === encrypted
-      ? []
-      : [
-          read?.includesFreePages && !read.isFreshCopy && earlier === 0
-            ? l10n.t('Encrypted at rest: {objects}.', { objects })
-            : // The database files of a live cluster cannot be read, and may still contain plaintext.
-              l10n.t('Encrypted now: {objects}.', { objects }),
-        ]),
-    ...(labelled === 0 && encrypted > 0
-      ? []
-      : [l10n.t('Labeled as encrypted, but not decrypted: {objects}.', { objects: countText(labelled, only) })]),
-  ].join(' ');
+  return presentItems([
+    labelled !== encrypted &&
+      (read?.includesFreePages && !read.isFreshCopy && earlier === 0
+        ? l10n.t('Encrypted at rest: {objects}.', { objects })
+        : // The database files of a live cluster cannot be read, and may still contain plaintext.
+          l10n.t('Encrypted now: {objects}.', { objects })),
+    labelled === 0 && encrypted > 0
+      ? undefined
+      : l10n.t('Labeled as encrypted, but not decrypted: {objects}.', { objects: countText(labelled, only) }),
+  ]).join(' ');
 }
 
 function proofText({ total }: AuditReport, proof: Proof, { hasConfiguration }: VerdictContext): string {
@@ -225,17 +222,16 @@ function notCheckedTexts({ total, plaintext: plain, earlier }: AuditReport): rea
     return [];
   }
   if (earlier.problem) {
-    return [
+    return presentItems([
       l10n.t('Not checked: older revisions, free pages of the database files, write-ahead logs, backups.'),
-      ...(earlier.problem === 'revision.tooFarBack'
-        ? [l10n.t('The history is too long to read without slowing the cluster down. Audit a snapshot instead.')]
-        : []),
-    ];
+      earlier.problem === 'revision.tooFarBack' &&
+        l10n.t('The history is too long to read without slowing the cluster down. Audit a snapshot instead.'),
+    ]);
   }
-  return [
-    ...(earlier.isConfirmed ? [] : [l10n.t('This version of etcd cannot confirm that all older revisions were read.')]),
+  return presentItems([
+    !earlier.isConfirmed && l10n.t('This version of etcd cannot confirm that all older revisions were read.'),
     describeFreePageCheck(earlier),
-  ];
+  ]);
 }
 
 function describeFreePageCheck(earlier: NonNullable<AuditReport['earlier']>): string {

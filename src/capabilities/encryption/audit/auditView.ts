@@ -3,8 +3,9 @@
 import type { Level, Verdict } from '../../../report/verdict';
 
 /**
- * How an object is stored in etcd. `labelled`: the value begins like an encrypted one, but cannot be decrypted without a configuration.
- * `plaintext`: the value should be encrypted, but is not. `plain`: the value is not expected to be encrypted.
+ * How an object is stored in etcd. `labelled`: the value begins like an encrypted one, but cannot be decrypted without
+ * a configuration. `plaintext`: the value should be encrypted, but is not. `plain`: the value is not expected to be
+ * encrypted.
  */
 export const atRestStates = ['encrypted', 'labelled', 'stale', 'unreadable', 'plaintext', 'plain'] as const;
 export type AtRestState = (typeof atRestStates)[number];

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import {
   type AuditFinding,
   type AuditFindingCode,
@@ -42,11 +43,13 @@ interface Subject extends AuditedSource {
   /** True if the resource currently has plaintext objects. */
   readonly hasPlaintext: boolean;
   /**
-   * Commands that rewrite every object of the resource through the API server. Empty if the resource name is not safe to use in a
-   * shell.
+   * Commands that rewrite every object of the resource through the API server. Empty if the resource name is not safe
+   * to use in a shell.
    */
   readonly rewrite: readonly string[];
-  /** The command that reads the first object through the API server; empty if its name is not safe to use in a shell. */
+  /**
+   * The command that reads the first object through the API server; empty if its name is not safe to use in a shell.
+   */
   readonly get: readonly string[];
   readonly etcdctl: Etcdctl;
   readonly members: readonly string[];
@@ -281,21 +284,18 @@ function texts(): Texts {
                 count: numberText(count),
                 resource,
               }),
-        explanation: [
+        explanation: presentItems([
           l10n.t(
             'etcd keeps replaced and deleted values until they are compacted, and the database file keeps them until it is defragmented.',
           ),
-          ...(freed > 0
-            ? [
-                l10n.t('{freed} of them are only in free pages of the file, where tools for etcd do not show them.', {
-                  freed: numberText(freed),
-                }),
-              ]
-            : []),
+          freed > 0 &&
+            l10n.t('{freed} of them are only in free pages of the file, where tools for etcd do not show them.', {
+              freed: numberText(freed),
+            }),
           adviseOnEarlierPlaintext({ isFile, hasPlaintext, fact }),
-        ].join(' '),
-        // Without --physical, etcd deletes the old values after the command has returned, and the defragmentation would keep
-        // them.
+        ]).join(' '),
+        // Without --physical, etcd deletes the old values after the command has returned, and the defragmentation would
+        // keep them.
         commands:
           isFile || hasPlaintext
             ? []

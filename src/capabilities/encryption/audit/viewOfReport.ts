@@ -43,7 +43,10 @@ export function viewOfReport(report: AuditReport, context: AuditContext): AuditV
   };
 }
 
-/** Returns true for a violation of the policy that consists of exactly the plaintext objects, which have their own finding. */
+/**
+ * Returns true for a violation of the policy that consists of exactly the plaintext objects, which have their own
+ * finding.
+ */
 function isRepetition(
   { code, resource, count, facts }: AuditReport['findings'][number],
   { findings }: AuditReport,
@@ -71,7 +74,9 @@ function viewOfResource(audit: ResourceAudit, context: AuditContext): ResourceVi
   };
 }
 
-/** Returns the rank of a segment. The most severe come first, so that they are not cut off if there are many segments. */
+/**
+ * Returns the rank of a segment. The most severe come first, so that they are not cut off if there are many segments.
+ */
 function severityOf({ state }: Segment): number {
   return ['stale', 'unreadable', 'plaintext'].indexOf(state);
 }

@@ -1,4 +1,7 @@
-/** The steps of rolling out an EncryptionConfiguration, in the order of kubernetes.io, "Encrypting Confidential Data at Rest". */
+/**
+ * The steps of rolling out an EncryptionConfiguration, in the order of kubernetes.io, "Encrypting Confidential Data at
+ * Rest".
+ */
 
 import * as l10n from '@vscode/l10n';
 import { usesPowerShell } from '../../../core/base/localShell';
@@ -52,8 +55,8 @@ export interface RolloutStep extends Pick<ReportStep, 'state'> {
 }
 
 /**
- * The beginning of the name of a Secret that checks an API server. The address of the server follows. It is created through that
- * server, so its value shows the key with which the server encrypts.
+ * The beginning of the name of a Secret that checks an API server. The address of the server follows. It is created
+ * through that server, so its value shows the key with which the server encrypts.
  */
 export const checkSecretName = 'encryption-check-';
 
@@ -76,7 +79,8 @@ export function isWrittenByAll(facts: RolloutFacts): boolean {
   if (areServersChecked(facts)) {
     return servers.every(server => checked.includes(checkName(server)));
   }
-  // With a single server, its last write proves it. Without Secrets, there is no simple object to check several ones with.
+  // With a single server, its last write proves it. Without Secrets, there is no simple object to check several ones
+  // with.
   const writes = [
     ...(use?.uses ?? []).filter(({ isNew }) => isNew).map(({ newestRevision }) => newestRevision),
     ...(use?.servers ?? []).filter(({ isNew }) => isNew).map(({ revision }) => revision),
@@ -98,7 +102,8 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
     stepOf(readFinding(facts), isRead, true),
     stepOf(writeFinding(facts), isWritten, isRead),
     {
-      // An API server that does not have the key could read nothing any more. A single one has it, or writes with the earlier one.
+      // An API server that does not have the key could read nothing any more. A single one has it, or writes with the
+      // earlier one.
       ...stepOf(rewriteFinding(facts), isRewritten && isWritten, isWritten || (isRead && !areServersChecked(facts))),
       detail: use ? l10n.t('{fresh} of {total} objects', numberTexts({ fresh, total })) : '',
     },

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { KeyUse } from '../../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -33,11 +34,11 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
   const steps = rolloutSteps(facts);
   return {
     title: l10n.t('Rolling Out the Key {key}', { key: nameText(file.keyName) }),
-    facts: [
-      ...(name === undefined ? [] : [name]),
+    facts: presentItems([
+      name,
       shortened(file.path),
-      ...(facts.use ? [l10n.t('revision {revision}', { revision: numberText(facts.use.revision) })] : []),
-    ],
+      facts.use && l10n.t('revision {revision}', { revision: numberText(facts.use.revision) }),
+    ]),
     // Without a cluster, nothing shows how far the rollout is.
     ...(facts.use && { stages: stagesOf(steps) }),
     verdict: decideVerdict(facts, steps, words),

@@ -19,7 +19,8 @@ import type { ClusterSource } from '../../source';
 /** Bytes. A health check must not copy gigabytes over a VPN. */
 const maxReadBytes = 64 * 1024 ** 2;
 /** Milliseconds, for the records of the cluster and for a location. */
-const [maxForRecords, maxForFiles] = [3000, 20_000];
+const maxForRecords = 3000;
+const maxForFiles = 20_000;
 
 /** @throws EtcdscopeError `cancelled`. */
 export async function findBackupFacts(

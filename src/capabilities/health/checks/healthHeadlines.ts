@@ -1,6 +1,10 @@
-/** The two headlines of a health check. One alone would hide a lost member behind a plaintext Secret, or the other way round. */
+/**
+ * The two headlines of a health check. One alone would hide a lost member behind a plaintext Secret, or the other way
+ * round.
+ */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { isProblem } from '../../../core/health/checks/checkTools';
 import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
 import { countStatuses } from '../../../core/health/evaluateHealth';
@@ -33,9 +37,9 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   const emptyText = facts.members.some(({ hasOnlyV2Keys }) => hasOnlyV2Keys)
     ? l10n.t('No v3 keys. The v2 API is on and has keys, which etcdscope does not show.')
     : l10n.t('No key was ever written to this cluster. If it should have data, check --data-dir.');
-  const detail = [
-    ...(isNew ? [emptyText] : []),
-    ...(names.length > 0 ? [l10n.t('Not checked: {names}.', { names: names.join(', ') })] : []),
+  const detail = presentItems([
+    isNew && emptyText,
+    names.length > 0 && l10n.t('Not checked: {names}.', { names: names.join(', ') }),
     // A gateway that is off can be intended, or be the reason for this check.
     ...views
       .filter(
@@ -44,7 +48,7 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
       .map(({ found }) => `${found}.`),
     ...others.map(sentence => `${sentence}.`),
     countsText({ counts: countStatuses(views) }),
-  ].join(' ');
+  ]).join(' ');
   const labeled = (sentence: string) =>
     area === 'security' ? l10n.t('Security and versions: {0}', sentence) : sentence;
   if (isProblem(status)) {

@@ -34,8 +34,8 @@ export function decideVerdict(outcome: HealthOutcome): CheckStatus {
 }
 
 /**
- * Returns true if the cluster stores Kubernetes objects, according to this check or an earlier one: without a quorum, that cannot
- * be read. Undefined if no check could read it.
+ * Returns true if the cluster stores Kubernetes objects, according to this check or an earlier one: without a quorum,
+ * that cannot be read. Undefined if no check could read it.
  */
 export function storesKubernetes(outcome: HealthOutcome): boolean | undefined {
   if (outcome.kind === 'examined') {
@@ -56,7 +56,10 @@ export function takenAtOf(outcome: HealthOutcome): number {
   return outcome.kind === 'unreached' ? outcome.takenAt : outcome.report.takenAt;
 }
 
-/** Returns the time of what a check knows about keys, in milliseconds since 1970. A repeated check asks only the members. */
+/**
+ * Returns the time of what a check knows about keys, in milliseconds since 1970. A repeated check asks only the
+ * members.
+ */
 export function keysReadAt(outcome: HealthOutcome): number {
   return (outcome.kind === 'examined' ? outcome.facts.keysReadAt : undefined) ?? takenAtOf(outcome);
 }
@@ -67,8 +70,8 @@ export function isAnyMemberDown(outcome: HealthOutcome): boolean {
 }
 
 /**
- * Returns the facts and the verdict as JSON. Large numbers are strings, because JSON parsers round them; keys are readable;
- * values are not included.
+ * Returns the facts and the verdict as JSON. Large numbers are strings, because JSON parsers round them; keys are
+ * readable; values are not included.
  */
 export function healthExport(outcome: HealthOutcome): object {
   const { name, endpoints } = outcome.configuration;

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../../core/base/collections';
+import { groupBy, presentItems } from '../../../core/base/collections';
 import { alwaysThreatensService } from '../../../core/health/checkTraits';
 import { hasUnhealthyMember } from '../../../core/health/members/judgeMembers';
 import { conditionOf } from '../../../core/health/members/quorum';
@@ -95,26 +95,26 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
   const views = checkViews(result, wording);
   const [verdict, secondVerdict] = healthHeadlines(result, views).values();
   return {
-    facts: [
+    facts: presentItems([
       configuration.name,
       ...(facts.kine ? ['kine'] : clusterText(facts)),
       ...linkText(facts),
       dateTimeText(report.takenAt, textLanguage),
-      ...(facts.keysReadAt ? [l10n.t('keys read {0}', dateTimeText(facts.keysReadAt, textLanguage))] : []),
+      facts.keysReadAt ? l10n.t('keys read {0}', dateTimeText(facts.keysReadAt, textLanguage)) : undefined,
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
-    ],
+    ]),
     takenAt: report.takenAt,
     verdict: verdict as Verdict,
     ...(secondVerdict && { secondVerdict }),
     // As Diagnose and Repair do, although the cluster still works.
     hasFailed: report.verdicts.operation !== undefined && hasUnhealthyMember(facts),
-    sections: [
+    sections: presentItems([
       ...findingSection(result, views),
-      ...(facts.kine ? [] : [memberSection(result, wording)]),
+      !facts.kine && memberSection(result, wording),
       ...noteSection(views),
       ...unknownSection(views),
       ...passedSection(result, views),
-    ],
+    ]),
   };
 }
 
@@ -133,11 +133,11 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
       level: levelOfStatus(status),
       title: found,
       items: shortList(named),
-      paragraphs: [
+      paragraphs: presentItems([
         paragraph(why),
         { label: l10n.t('What to do'), text: prose(advice.text) },
-        ...(limit === undefined ? [] : [{ label: l10n.t('Limits'), text: [limit] }]),
-      ],
+        limit !== undefined && { label: l10n.t('Limits'), text: [limit] },
+      ]),
       // As one block: the commands build on each other.
       commands: commandsToShow.length === 0 ? [] : [commandsToShow.join('\n')],
       ...actionsOf(view.remedies.filter(isPossible)),
@@ -180,7 +180,7 @@ function memberLine({ name, endpoint, said }: MemberView): Prose {
 }
 
 function itemLine({ name, text }: CheckItem): Prose {
-  return joined([...(name === undefined ? [] : [{ code: name }]), ...(text === undefined ? [] : [text])]);
+  return joined(presentItems([name !== undefined && { code: name }, text]));
 }
 
 function joined(parts: Prose): Prose {
@@ -253,23 +253,20 @@ function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
     facts: [configuration.name, dateTimeText(takenAt, textLanguage)],
     takenAt,
     verdict: { level: 'bad', sentence: withoutPeriod(sentence), detail: others.join(' ') },
-    sections: [
+    sections: presentItems([
       {
         title: l10n.t('What to Do'),
         text: [adviseOnUnreached(configuration, Boolean(isWaiting))],
         items: configuration.endpoints.map(endpoint => [{ code: endpoint }]),
       },
       // After a restart, a member without a quorum does not even list the members.
-      ...(isWaiting && configuration.endpoints.length <= 2
-        ? [
-            {
-              title: l10n.t('If a Second Member Was Added to a Single One, but Never Started'),
-              text: prose(
-                `${l10n.t('Start the second one. If that is not possible, the first one can continue alone.')} ${forceNewClusterAdvice()}`,
-              ),
-            },
-          ]
-        : []),
+      isWaiting &&
+        configuration.endpoints.length <= 2 && {
+          title: l10n.t('If a Second Member Was Added to a Single One, but Never Started'),
+          text: prose(
+            `${l10n.t('Start the second one. If that is not possible, the first one can continue alone.')} ${forceNewClusterAdvice()}`,
+          ),
+        },
       {
         title: l10n.t('On the Machines of the Cluster'),
         text: [
@@ -284,7 +281,7 @@ function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
           ].join('\n'),
         ],
       },
-    ],
+    ]),
   };
 }
 

@@ -1,3 +1,4 @@
+import { presentItems } from '../../../core/base/collections';
 import { visible } from '../../../core/base/visible';
 import { countStatuses } from '../../../core/health/evaluateHealth';
 import { problemText } from '../../../report/errors/problemText';
@@ -30,14 +31,14 @@ function examinedLines(result: HealthResult, wording: Wording): readonly string[
   const views = checkViews(result, wording);
   const grave = views.filter(({ status }) => status === 'critical' || status === 'warning');
   const head = `${verdictWord(report.verdict)}: ${configuration.name}`;
-  return [
+  return presentItems([
     `${statusSymbols[report.verdict]} ${head} (${[...clusterText(facts), timeText(report.takenAt)].join(', ')})`,
     ...firstTexts(grave, maxFindings, ({ status, found, members: named }) => {
       const concerned = named.filter(member => member.status === status).map(({ name, endpoint }) => name || endpoint);
       const isNamed = concerned.every(name => found.includes(name));
       return `${statusSymbols[status]} ${found}${isNamed ? '' : ` (${concerned.slice(0, 5).join(', ')})`}`;
     }),
-    ...(grave.length === 0 ? [verdictReason(views)] : []),
+    grave.length === 0 && verdictReason(views),
     countsText({ counts: countStatuses(views) }),
-  ];
+  ]);
 }

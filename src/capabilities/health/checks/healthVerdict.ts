@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
 import { intermediaryTexts } from '../../../report/intermediaryText';
@@ -13,13 +14,13 @@ const maxVersions = 10;
 /** Returns the number of checks of each status, the most severe first. */
 export function countsText({ counts }: Pick<HealthReport, 'counts'>): string {
   const { critical, warning, unknown, ok } = counts;
-  return [
-    ...(critical > 0 ? [l10n.t('{critical} critical', { critical: numberText(critical) })] : []),
-    ...(warning === 1 ? [l10n.t('1 warning')] : []),
-    ...(warning > 1 ? [l10n.t('{warning} warnings', { warning: numberText(warning) })] : []),
-    ...(unknown > 0 ? [l10n.t('{unknown} unknown', { unknown: numberText(unknown) })] : []),
-    ...(ok > 0 ? [l10n.t('{ok} passed', { ok: numberText(ok) })] : []),
-  ].join(' · ');
+  return presentItems([
+    critical > 0 && l10n.t('{critical} critical', { critical: numberText(critical) }),
+    warning === 1 && l10n.t('1 warning'),
+    warning > 1 && l10n.t('{warning} warnings', { warning: numberText(warning) }),
+    unknown > 0 && l10n.t('{unknown} unknown', { unknown: numberText(unknown) }),
+    ok > 0 && l10n.t('{ok} passed', { ok: numberText(ok) }),
+  ]).join(' · ');
 }
 
 export const statusSymbols: Readonly<Record<CheckStatus, string>> = {
@@ -58,13 +59,11 @@ export function clusterText({ members, memberList, intermediaries }: ClusterFact
   const versions = [...new Set(members.flatMap(({ status }) => status.value?.version ?? []))];
   // A gRPC proxy shows one member of many.
   const count = intermediaries && !memberList.value ? 0 : members.length;
-  return [
-    ...(count === 0
-      ? []
-      : [count === 1 ? l10n.t('1 member') : l10n.t('{count} members', { count: numberText(count) })]),
-    ...(versions.length === 0 ? [] : [`etcd ${versions.slice(0, maxVersions).map(nameText).join(', ')}`]),
+  return presentItems([
+    count !== 0 && (count === 1 ? l10n.t('1 member') : l10n.t('{count} members', { count: numberText(count) })),
+    versions.length !== 0 && `etcd ${versions.slice(0, maxVersions).map(nameText).join(', ')}`,
     ...intermediaryTexts(intermediaries),
-  ];
+  ]);
 }
 
 /** Returns the round trip to the nearest member, if one has answered. */
@@ -74,8 +73,8 @@ export function linkText({ members }: ClusterFacts): readonly string[] {
 }
 
 /**
- * Returns the reasons for the verdict, without a period: the most urgent finding, and the next one that is as severe as the
- * verdict.
+ * Returns the reasons for the verdict, without a period: the most urgent finding, and the next one that is as severe as
+ * the verdict.
  */
 export function verdictReasons(views: readonly CheckView[]): readonly string[] {
   const [first, ...others] = views.filter(({ status }) => status === 'critical' || status === 'warning');
@@ -83,7 +82,7 @@ export function verdictReasons(views: readonly CheckView[]): readonly string[] {
     return [l10n.t('All completed checks passed')];
   }
   const second = others.find(({ status }) => status === 'critical') ?? others[0];
-  return [first, ...(second ? [second] : [])].map(({ found }) => withoutPeriod(found));
+  return presentItems([first, second]).map(({ found }) => withoutPeriod(found));
 }
 
 /** Returns the same reasons in one or two sentences. */

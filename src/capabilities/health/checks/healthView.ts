@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { ErrorCode } from '../../../core/base/errors';
 import { usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellWord';
@@ -63,7 +64,10 @@ export interface CheckView {
   readonly includes?: CheckId;
 }
 
-/** Returns the texts of the checks in a report, the most severe first. A member that is down is one finding, with its name. */
+/**
+ * Returns the texts of the checks in a report, the most severe first. A member that is down is one finding, with its
+ * name.
+ */
 export function checkViews(result: HealthResult, wording: Wording): readonly CheckView[] {
   const texts = checkTexts();
   const cluster = clusterOf(result);
@@ -80,7 +84,10 @@ export function checkViews(result: HealthResult, wording: Wording): readonly Che
     .map(view => (view.id === 'endpointHealth' ? { ...view, alert, includes: 'quorum' } : view));
 }
 
-/** Returns true if the finding about the members says all that the one about the quorum does: who is missing, and how many more can fail. */
+/**
+ * Returns true if the finding about the members says all that the one about the quorum does: who is missing, and how
+ * many more can fail.
+ */
 function isQuorumExplained(checks: readonly HealthCheck[]): boolean {
   const quorum = checks.find(check => check.id === 'quorum');
   const members = checks.find(check => check.id === 'endpointHealth');
@@ -164,11 +171,14 @@ function memberView<Id extends CheckId>(
   const { memberId, name, endpoint, status, value, basis, details = [], problem } = finding;
   const words = said
     ? [said(finding)]
-    : [...(value === undefined || threshold === undefined ? [] : [quantityText(value, threshold.unit)]), ...details];
-  const rest = [
-    ...(basis === 'sinceStart' ? [l10n.t('since it started')] : []),
-    ...(problem === undefined ? [] : [problemText(problem, wording).summary]),
-  ];
+    : presentItems([
+        value === undefined || threshold === undefined ? undefined : quantityText(value, threshold.unit),
+        ...details,
+      ]);
+  const rest = presentItems([
+    basis === 'sinceStart' && l10n.t('since it started'),
+    problem !== undefined && problemText(problem, wording).summary,
+  ]);
   return {
     name: name || memberId,
     endpoint: endpoint ?? addressOf(facts, memberId),
@@ -258,8 +268,8 @@ const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
 ]);
 
 /**
- * Returns the checks in display order: threats to the service first, then by severity, then by urgency. A member that is down is
- * only a warning, but more urgent than plaintext Secrets, which stay critical until they are encrypted.
+ * Returns the checks in display order: threats to the service first, then by severity, then by urgency. A member that
+ * is down is only a warning, but more urgent than plaintext Secrets, which stay critical until they are encrypted.
  */
 function inOrder(checks: readonly HealthCheck[]): readonly HealthCheck[] {
   return checks.toSorted(

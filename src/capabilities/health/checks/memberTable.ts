@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { buildTable, type TableColumn } from '../../../report/buildTable';
@@ -21,7 +22,7 @@ const maxNamed = 10;
 
 /** Returns names as code, with commas between them. */
 export function codes(names: readonly string[]): Prose {
-  return names.slice(0, maxNamed).flatMap((name, index) => [...(index === 0 ? [] : [', ']), { code: name }]);
+  return names.slice(0, maxNamed).flatMap((name, index) => presentItems([index !== 0 && ', ', { code: name }]));
 }
 
 /** Returns the name of a member, or its id if it has not started yet. */
@@ -34,7 +35,9 @@ export function absentMembers({ members }: HealthFacts): readonly string[] {
   return members.filter(({ endpoint }) => endpoint === undefined).map(nameOf);
 }
 
-/** Returns the facts of the members as a table, one column per member. etcdctl shows only some of them, in three tables. */
+/**
+ * Returns the facts of the members as a table, one column per member. etcdctl shows only some of them, in three tables.
+ */
 export function memberSection({ facts }: HealthResult, wording: Wording): ReportSection {
   const title = l10n.t('Members');
   const members = facts.members.toSorted(byName);
@@ -73,7 +76,7 @@ function unmatched({ unmatchedEndpoints }: HealthFacts, wording: Wording): Omit<
         text: [l10n.t('No member answers at these endpoints of this connection:')],
         items: unmatchedEndpoints.map(({ url, answeredBy }) => {
           const why = answeredBy?.problem && summaryOf(answeredBy, wording);
-          return [{ code: url }, ...(why === undefined ? [] : [` · ${why}`])];
+          return presentItems([{ code: url }, why !== undefined && ` · ${why}`]);
         }),
       };
 }

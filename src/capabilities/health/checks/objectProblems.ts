@@ -19,7 +19,9 @@ import { findLeftoversIn } from '../../maintenance/leftovers/undecryptable';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 
-/** Reading and decoding this takes about five seconds. A health check must not be what overloads a cluster in trouble. */
+/**
+ * Reading and decoding this takes about five seconds. A health check must not be what overloads a cluster in trouble.
+ */
 const maxBytes = 100 * 1024 * 1024;
 const maxMilliseconds = 15_000;
 /** The pages of that many bytes, one after the other. */

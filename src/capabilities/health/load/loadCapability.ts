@@ -7,7 +7,8 @@ import { numberTexts } from '../../../report/messageText';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { type Load, loadOf, loadReport } from './loadView';
 
-const [defaultSeconds, maxSeconds] = [5, 60];
+const defaultSeconds = 5;
+const maxSeconds = 60;
 const seconds: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxSeconds;
 
 const input = inputOf({

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { usesPowerShell } from '../../../core/base/localShell';
 import type { Problem } from '../../../core/health/healthFacts';
 import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/members/measureLoad';
@@ -71,14 +72,14 @@ function decideVerdict({ members, gaps }: Load): Verdict {
           rate: rate(busiest.calls, busiest.member),
         })
       : l10n.t('No requests were counted'),
-    detail: [
+    detail: presentItems([
       l10n.t('{member} sends the most to clients: {rate}.', {
         member: sender.name,
         rate: byteRate(sender.sentBytes, sender),
       }),
-      ...(slow > 0 ? [l10n.t('Requests that etcd logged as slow: {0}.', numberText(slow))] : []),
+      slow > 0 && l10n.t('Requests that etcd logged as slow: {0}.', numberText(slow)),
       l10n.t('etcd reports neither the clients nor the keys that they read.'),
-    ].join(' '),
+    ]).join(' '),
   };
 }
 
@@ -106,11 +107,11 @@ function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
     {
       title: l10n.t('Methods'),
       text: [
-        [
+        presentItems([
           l10n.t('Calls of etcdscope are included. etcd counts bytes only for a whole member.'),
-          ...(isTimed ? [] : [l10n.t('Since version 3.7, it also reports the slow calls of each method.')]),
-          ...(methods.length > maxMethods ? [l10n.t('The first {0} are listed.', numberText(maxMethods))] : []),
-        ].join(' '),
+          !isTimed && l10n.t('Since version 3.7, it also reports the slow calls of each method.'),
+          methods.length > maxMethods && l10n.t('The first {0} are listed.', numberText(maxMethods)),
+        ]).join(' '),
       ],
       table: buildTable(methods.slice(0, maxMethods), [
         { title: l10n.t('Method'), cell: ({ method }) => nameText(method) },
@@ -153,12 +154,12 @@ export function loadReport(load: Load): ReportView {
   const seconds = Math.round(Math.max(0, ...members.map(each => each.seconds)));
   return {
     title: l10n.t('Load'),
-    facts: [name, ...(members.length > 0 ? [l10n.t('measured for {0} s', numberText(seconds))] : [])],
+    facts: presentItems([name, members.length > 0 && l10n.t('measured for {0} s', numberText(seconds))]),
     verdict: decideVerdict(load),
-    sections: [
-      ...(gaps.length > 0 ? [{ title: l10n.t('Not Measured'), items: gaps.map(gap => [gap]) }] : []),
+    sections: presentItems([
+      gaps.length > 0 && { title: l10n.t('Not Measured'), items: gaps.map(gap => [gap]) },
       ...(members.length > 0 ? tablesOf(members) : []),
-      ...(written ? [keysOf(written)] : []),
+      written && keysOf(written),
       {
         title: l10n.t('Find the Client'),
         items: [
@@ -171,7 +172,7 @@ export function loadReport(load: Load): ReportView {
         ].map(prose),
         commands: [listRequestsCommand()],
       },
-    ],
+    ]),
     actions: [],
   };
 }

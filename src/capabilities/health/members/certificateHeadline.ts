@@ -8,8 +8,8 @@ const hour = 60 * 60 * 1000;
 const day = 24 * hour;
 
 /**
- * Returns the headline if certificates have expired or are about to. Connections that are already open still work then, so all
- * members appear to be healthy.
+ * Returns the headline if certificates have expired or are about to. Connections that are already open still work then,
+ * so all members appear to be healthy.
  */
 export function certificateHeadline(
   { members, clientCertificate }: ClusterFacts,
@@ -78,7 +78,8 @@ function isUrgent(validTo: number, { now, thresholds }: ViewContext): boolean {
 
 function timeLeft(validTo: number, { now }: ViewContext): string {
   const left = validTo - now;
-  const [days, hours] = [Math.floor(left / day), Math.floor(left / hour)];
+  const days = Math.floor(left / day);
+  const hours = Math.floor(left / hour);
   if (days > 1) {
     return l10n.t('{days} days', { days: numberText(days) });
   }

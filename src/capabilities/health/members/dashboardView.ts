@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { parseRoute } from '../../../core/base/routeName';
 import { failedMemberStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
@@ -134,23 +135,23 @@ function headFacts(
   const statuses = members.flatMap(({ status }) => status.value ?? []);
   const versions = [...new Set(statuses.map(({ version }) => version).filter(Boolean))];
   const revision = highestOf(members, ({ header }) => header.revision);
-  return [
-    ...(versions.length === 0
-      ? []
-      : [l10n.t('etcd {versions}', { versions: shortened(versions.map(nameText).join(', ')) })]),
-    ...(clusterId === undefined ? [] : [l10n.t('cluster {id}', { id: memberIdText(clusterId) })]),
-    ...(revision === 0n ? [] : [l10n.t('revision {revision}', { revision: revision.toLocaleString(textLanguage) })]),
+  return presentItems([
+    versions.length !== 0 && l10n.t('etcd {versions}', { versions: shortened(versions.map(nameText).join(', ')) }),
+    clusterId !== undefined && l10n.t('cluster {id}', { id: memberIdText(clusterId) }),
+    revision !== 0n && l10n.t('revision {revision}', { revision: revision.toLocaleString(textLanguage) }),
     ...intermediaryTexts(intermediaries),
-    ...(configuredEndpoints.length === 1 && !intermediaries && members.length > 1 && !members.some(wasNotAsked)
-      ? [l10n.t('one endpoint; the other members are contacted at the addresses that they advertise')]
-      : []),
+    configuredEndpoints.length === 1 &&
+      !intermediaries &&
+      members.length > 1 &&
+      !members.some(wasNotAsked) &&
+      l10n.t('one endpoint; the other members are contacted at the addresses that they advertise'),
     intervalSeconds === undefined
       ? dateTimeText(now, textLanguage)
       : l10n.t('updated {time}, every {seconds} s', {
           time: timeText(now, textLanguage),
           seconds: numberText(intervalSeconds),
         }),
-  ];
+  ]);
 }
 
 function problemOf({ memberList, members }: ClusterFacts, context: ViewContext): string | undefined {

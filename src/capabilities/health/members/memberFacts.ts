@@ -12,8 +12,8 @@ export function memberIdText(id: bigint): string {
 }
 
 /**
- * Returns the key of a member in messages to the page and in its series: its id, or its endpoint if the user is not permitted to
- * read the id.
+ * Returns the key of a member in messages to the page and in its series: its id, or its endpoint if the user is not
+ * permitted to read the id.
  */
 export function memberKey({ id, endpoint }: Pick<MemberFacts, 'id' | 'endpoint'>): string {
   return id === 0n && endpoint !== undefined ? `at ${endpoint}`.slice(0, maxKeyCharacters) : memberIdText(id);
@@ -61,7 +61,10 @@ export function memberNamed(members: readonly MemberFacts[], text: string): Memb
   return found;
 }
 
-/** Returns the duration of a read. It is the difference of two measurements, so a short one cannot be told from the jitter of the link. */
+/**
+ * Returns the duration of a read. It is the difference of two measurements, so a short one cannot be told from the
+ * jitter of the link.
+ */
 export function readTimeText(milliseconds: number, { linkRoundTrip = 0 }: MemberFacts): string {
   const resolution = Math.max(1, Math.round(linkRoundTrip * linkJitter));
   return milliseconds < resolution ? `< ${millisecondsText(resolution)}` : millisecondsText(milliseconds);

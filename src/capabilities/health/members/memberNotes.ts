@@ -89,8 +89,8 @@ function errorNotes({ status }: MemberFacts): readonly NoteView[] {
 }
 
 /**
- * Returns notes about addresses that are unreachable or lead to a different member, while this member is reachable at another
- * address.
+ * Returns notes about addresses that are unreachable or lead to a different member, while this member is reachable at
+ * another address.
  */
 function endpointNotes(
   { url, answeredBy }: EndpointFacts,
@@ -121,8 +121,8 @@ function endpointNotes(
 }
 
 /**
- * Returns which data the charts lack because /metrics is not available, grouped by reason: if no member serves it, there is only
- * one note.
+ * Returns which data the charts lack because /metrics is not available, grouped by reason: if no member serves it,
+ * there is only one note.
  */
 export function metricsNotes({ members }: ClusterFacts, context: ViewContext): readonly NoteView[] {
   const answering = members.filter(({ endpoint }) => endpoint !== undefined);

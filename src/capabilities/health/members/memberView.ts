@@ -22,8 +22,8 @@ export const maxEndpoints = 8;
 export interface KnownMember {
   readonly member: MemberFacts;
   /**
-   * When it last returned a status, in milliseconds since 1970; undefined if it never did. It may have been up for longer: the
-   * dashboard only checks members while it is visible.
+   * When it last returned a status, in milliseconds since 1970; undefined if it never did. It may have been up for
+   * longer: the dashboard only checks members while it is visible.
    */
   readonly checkedAt?: number;
   /** The time of the first check after that, in which it returned none. */
@@ -126,7 +126,9 @@ export function reachOf(
   return { reach: 'reachable', reachText: l10n.t('Reachable') };
 }
 
-/** The summary of an error is meant for a first connection. For a member that has answered before, the time says more. */
+/**
+ * The summary of an error is meant for a first connection. For a member that has answered before, the time says more.
+ */
 function describeAbsence(
   { status: { problem } }: MemberFacts,
   known: KnownMember | undefined,
@@ -213,7 +215,10 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
       };
 }
 
-/** Returns the storage version, which is reported since 3.6. It differs from the server version during an upgrade or a downgrade. */
+/**
+ * Returns the storage version, which is reported since 3.6. It differs from the server version during an upgrade or a
+ * downgrade.
+ */
 function storageFact({ storageVersion, downgrade }: NonNullable<MemberFacts['status']['value']>): FactView {
   if (downgrade?.isEnabled) {
     const target = shortened(downgrade.targetVersion);

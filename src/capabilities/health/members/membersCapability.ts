@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { ShapeType } from '../../../core/base/shape';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
@@ -85,18 +86,14 @@ function membersReport({ name, view: { facts, quorum, problem = '', members, til
             { sentence, detail },
             { level: level === 'good' ? 'information' : level, sentence, detail },
           ),
-    sections: [
+    sections: presentItems([
       { title: l10n.t('Members'), table },
-      ...(tiles.length === 0
-        ? []
-        : [
-            {
-              title: l10n.t('Overview'),
-              items: tiles.map(tile => [{ strong: tile.label }, `: ${tile.value} (${tile.detail})`]),
-            },
-          ]),
-      ...(findings.length === 0 ? [] : [{ title: l10n.t('Notes'), findings }]),
-    ],
+      tiles.length !== 0 && {
+        title: l10n.t('Overview'),
+        items: tiles.map(tile => [{ strong: tile.label }, `: ${tile.value} (${tile.detail})`]),
+      },
+      findings.length !== 0 && { title: l10n.t('Notes'), findings },
+    ]),
     actions: [],
   };
 }

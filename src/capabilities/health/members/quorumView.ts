@@ -31,14 +31,14 @@ import { findKnown, type KnownMember, reachOf, roleOf, roleText } from './member
 import { chooseLevel, type ViewContext } from './viewContext';
 
 /**
- * The maximum number of notes about learners. By default, etcd permits one learner at a time (--max-learners, in older versions
- * --experimental-max-learners).
+ * The maximum number of notes about learners. By default, etcd permits one learner at a time (--max-learners, in older
+ * versions --experimental-max-learners).
  */
 const maxLearnerNotes = 5;
 
 /**
- * Returns the state of the cluster in one sentence, which names the most severe problem, and the seats for the picture of the
- * quorum.
+ * Returns the state of the cluster in one sentence, which names the most severe problem, and the seats for the picture
+ * of the quorum.
  * @param history Earlier samples, which show more than one check.
  * @param known The members when one was last reachable.
  */
@@ -129,9 +129,9 @@ function describeUnreachable(
 }
 
 /**
- * Returns the headline. A lost quorum is the most severe problem, then an alarm, which blocks all writes, then data that
- * differs, then a certificate without which nobody can connect, then a slow leader, then a peer URL, then the number of members that
- * can still fail.
+ * Returns the headline. A lost quorum is the most severe problem, then an alarm, which blocks all writes, then data
+ * that differs, then a certificate without which nobody can connect, then a slow leader, then a peer URL, then the
+ * number of members that can still fail.
  */
 function headline(
   facts: ClusterFacts,
@@ -156,7 +156,10 @@ function headline(
   return graver ? { ...graver, detail: `${graver.detail} ${own.sentence}` } : own;
 }
 
-/** Returns the state of the quorum, without a period. It names the members if counting those that are reachable would hide the problem. */
+/**
+ * Returns the state of the quorum, without a period. It names the members if counting those that are reachable would
+ * hide the problem.
+ */
 export function describeMembers(facts: ClusterFacts, quorum: QuorumFacts): string {
   const unavailable = findUnavailable(facts);
   const isRunning = unavailable?.members.some(({ reason }) => reason === 'cutOff' || reason === 'defragmenting');
@@ -219,7 +222,8 @@ function dataHeadline(facts: ClusterFacts): Headline | undefined {
 }
 
 function peerHeadline({ members }: ClusterFacts): Headline | undefined {
-  // The metrics can be some seconds old. A member that had no connections itself then was down or cut off, and has just returned.
+  // The metrics can be some seconds old. A member that had no connections itself then was down or cut off, and has just
+  // returned.
   const [member] = unreachedPeers(members).filter(({ metrics }) => metrics.value?.activePeers?.length);
   return (
     member && {
@@ -308,8 +312,8 @@ function quorumNotes(
 }
 
 /**
- * Returns a note about a learner. If it stays a learner, its promotion was probably forgotten: it receives a full copy of the
- * data, but does not increase the number of failures that the cluster tolerates.
+ * Returns a note about a learner. If it stays a learner, its promotion was probably forgotten: it receives a full copy
+ * of the data, but does not increase the number of failures that the cluster tolerates.
  */
 function learnerNote(learner: MemberFacts, members: readonly MemberFacts[], { thresholds }: ViewContext): NoteView {
   const name = memberName(learner);

@@ -1,11 +1,12 @@
+import { presentItems } from '../../../core/base/collections';
 import type { MemberStatus } from '../../../core/etcd';
 import type { ClusterFacts, Problem } from '../../../core/health/healthFacts';
 import { type FactName, factNames, type MemberView } from '../../../report/membersView';
 
 /**
  * Returns the raw answers of the members in the format of `etcdctl endpoint status -w json`
- * (etcdctl/ctlv3/command/ep_command.go), in which ids and revisions are 64-bit numbers. For a member without an answer, the
- * reason is in its place.
+ * (etcdctl/ctlv3/command/ep_command.go), in which ids and revisions are 64-bit numbers. For a member without an answer,
+ * the reason is in its place.
  */
 export function statusJson({ members, unmatchedEndpoints }: ClusterFacts): string {
   const rows = [
@@ -71,14 +72,14 @@ function write(value: unknown, indent: string): string {
 /** Returns a row of the table as lines of text, for a chat or a ticket. */
 export function memberText(member: MemberView, labels: Readonly<Record<FactName, string>>): string {
   const { name, id, endpoints, roleText, reachText, facts, notes } = member;
-  const lines = [
+  const lines = presentItems([
     name,
-    ...(id === '' ? [] : [`id: ${id}`]),
+    id !== '' && `id: ${id}`,
     ...endpoints,
-    ...(roleText === '' ? [] : [roleText]),
+    roleText !== '' && roleText,
     reachText,
     ...factNames.flatMap(fact => (facts[fact].text === '' ? [] : [`${labels[fact]}: ${facts[fact].text}`])),
     ...notes.map(({ text }) => text),
-  ];
+  ]);
   return `${lines.join('\n')}\n`;
 }

@@ -1,8 +1,13 @@
 /** Ranks several clusters by how urgently they need attention. */
+
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { nameText, numberText, shortened } from '../../../report/messageText';
 
-/** The levels of urgency, highest first. Problems of availability rank above findings that can wait, such as those about security. */
+/**
+ * The levels of urgency, highest first. Problems of availability rank above findings that can wait, such as those about
+ * security.
+ */
 const urgencies = ['outage', 'threat', 'findings', 'fine', 'unchecked', 'closed'] as const;
 export type Urgency = (typeof urgencies)[number];
 
@@ -66,10 +71,10 @@ export function summaryOfCluster(signs: ConnectionSigns, results: readonly Check
       ? l10n.t('{0} members not reachable', numberText(unreachable.length))
       : unreachable.map(name => l10n.t('{0} not reachable', nameText(name)))[0];
   const threat = failure ?? missing;
-  const signed: readonly ClusterSummary[] = [
-    ...(outage === undefined ? [] : [{ urgency: 'outage', summary: outage } as const]),
-    ...(threat === undefined ? [] : [{ urgency: 'threat', summary: threat } as const]),
-  ];
+  const signed: readonly ClusterSummary[] = presentItems([
+    outage !== undefined && ({ urgency: 'outage', summary: outage } as const),
+    threat !== undefined && ({ urgency: 'threat', summary: threat } as const),
+  ]);
   return byUrgency([checked, ...signed])[0] ?? checked;
 }
 
@@ -102,19 +107,22 @@ export function isAboutAvailability({ urgency }: ClusterSummary): boolean {
   return urgency === 'outage' || urgency === 'threat';
 }
 
-/** Returns one line about all clusters. It names the most urgent one if its availability is in danger, and counts the others. */
+/**
+ * Returns one line about all clusters. It names the most urgent one if its availability is in danger, and counts the
+ * others.
+ */
 export function allClustersText(standings: readonly (ClusterSummary & { readonly name: string })[]): string {
   const [first, ...others] = byUrgency(standings).filter(isAboutAvailability);
   const counted = (urgency: Urgency, text: (count: string) => string) => {
     const { length } = standings.filter(each => each.urgency === urgency);
     return length > 0 ? [text(numberText(length))] : [];
   };
-  return [
-    ...(first ? [`${shortened(first.name)}: ${first.summary}`] : []),
-    ...(others.length > 0 ? [l10n.t('{0} more down or at risk', numberText(others.length))] : []),
+  return presentItems([
+    first && `${shortened(first.name)}: ${first.summary}`,
+    others.length > 0 && l10n.t('{0} more down or at risk', numberText(others.length)),
     ...counted('findings', count => l10n.t('{0} with findings', count)),
     ...counted('fine', count => l10n.t('{0} without findings', count)),
     ...counted('unchecked', count => l10n.t('{0} not checked', count)),
     ...counted('closed', count => l10n.t('{0} not connected', count)),
-  ].join(' · ');
+  ]).join(' · ');
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import {
   ageText,
@@ -46,11 +47,11 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
       { id: 'compareWith', label: l10n.t('Compare With…') },
       { id: 'planRestore', label: l10n.t('Restore…') },
     ],
-    sections: [
-      ...(findings.length > 0 ? [{ title: l10n.t('Needs Attention'), findings, isBrief: true }] : []),
+    sections: presentItems([
+      findings.length > 0 && { title: l10n.t('Needs Attention'), findings, isBrief: true },
       ...glanceSections(tiles),
       ...status.sections.map(section => ({ ...section, isFolded: status.verdict.level === 'good' })),
-    ],
+    ]),
   };
 }
 

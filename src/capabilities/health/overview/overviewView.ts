@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { isProblem } from '../../../core/health/checks/checkTools';
 import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
@@ -75,8 +76,8 @@ const recentKeysAge = 120_000;
 const maxListed = 3;
 
 /**
- * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in their tile. The checks
- * that have passed are on the page Health.
+ * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in
+ * their tile. The checks that have passed are on the page Health.
  */
 export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton> {
   const { name, state, health, wording, outdated, now } = known;
@@ -92,13 +93,13 @@ export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton
   const remedies = health?.kind === 'unreached' ? (report?.sections ?? []) : [];
   return {
     title: name,
-    facts: [
-      ...(state === 'kine' ? ['kine'] : []),
+    facts: presentItems([
+      state === 'kine' && 'kine',
       ...(facts ? clusterText(facts) : []),
       ...keyCount(health),
       ...(health?.kind === 'examined' ? linkText(health.facts) : []),
-      ...(health ? [l10n.t('checked {0}', ageText(keysReadAt(health), now))] : []),
-    ],
+      health && l10n.t('checked {0}', ageText(keysReadAt(health), now)),
+    ]),
     ...(notice && { notice }),
     finder: finderField(),
     ...head,
@@ -131,7 +132,10 @@ interface CheckFinding extends ReportFinding<HealthButton> {
   readonly check: CheckId;
 }
 
-/** Returns the findings of the health check. An audit that has counted all plaintext Secrets replaces the count of a sample. */
+/**
+ * Returns the findings of the health check. An audit that has counted all plaintext Secrets replaces the count of a
+ * sample.
+ */
 function readFindings(
   { health, wording }: ClusterKnowledge,
   report: ReportView<HealthButton> | undefined,
@@ -156,7 +160,10 @@ function isHeadline(sentence: string, { verdict, secondVerdict }: Headline): boo
   return [verdict, secondVerdict].some(each => each && withoutPeriod(each.sentence) === withoutPeriod(sentence));
 }
 
-/** Returns the problem of a subject without a tile, unless the health check has found it too, or an outage has made it unimportant. */
+/**
+ * Returns the problem of a subject without a tile, unless the health check has found it too, or an outage has made it
+ * unimportant.
+ */
 function unlistedFinding(tile: JudgedTile, findings: readonly CheckFinding[]): ReportFinding | undefined {
   return tile.isDimmed || findings.some(({ check }) => tile.checks?.includes(check)) ? undefined : rareFinding(tile);
 }
@@ -194,21 +201,24 @@ function withoutRepetition(tile: JudgedTile, findings: readonly CheckFinding[], 
   return isFound || (problem !== undefined && isHeadline(problem, head)) ? { ...tile, detail: '' } : tile;
 }
 
-/** Returns true if this window has written since the health check, or if a tile has an outage or a newer result for one of its problems. */
+/**
+ * Returns true if this window has written since the health check, or if a tile has an outage or a newer result for one
+ * of its problems.
+ */
 export function isHealthOvertaken({ health, live, kept, changes, thresholds, now }: ClusterKnowledge): boolean {
   if (health?.kind !== 'examined') {
     return false;
   }
   const { report, facts } = health;
   const spaceProblem = (of: ClusterFacts) => spaceTile(of, '', thresholds).problem;
-  const results = [
+  const results = presentItems([
     { at: kept.encryption?.at, tile: encryptionTile(kept, undefined, 0) },
     { at: kept.leftovers?.at, tile: leftoversTile(kept, undefined, 0) },
     // The delay bounds the load if the readings keep contradicting the checks.
-    ...(live && spaceProblem(facts) && !spaceProblem(live)
-      ? [{ at: live.takenAt - liveAge, tile: spaceTile(facts, '', thresholds) }]
-      : []),
-  ];
+    live && spaceProblem(facts) && !spaceProblem(live)
+      ? { at: live.takenAt - liveAge, tile: spaceTile(facts, '', thresholds) }
+      : undefined,
+  ]);
   const isNewer = (at: number) => at > facts.takenAt && at <= now;
   return (
     changes.some(({ at }) => isNewer(at)) ||
@@ -247,14 +257,14 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
   const last = current.isEmpty && isBlocked ? known.lastReached : undefined;
   // An earlier size must not become the headline of an outage.
   const space = last ? { ...spaceTile(last, ageText(last.takenAt, now), thresholds), isThreat: false } : current;
-  return [
-    ...(has.etcd ? [aged(membersTile(facts, age, thresholds, first))] : []),
+  return presentItems([
+    has.etcd && aged(membersTile(facts, age, thresholds, first)),
     dimmed(aged(space)),
-    ...(has.kubernetes ? [unconfirmed(encryptionTile(kept, health, now))] : []),
-    ...(has.etcd ? [backupTile(kept, health, now)] : []),
+    has.kubernetes && unconfirmed(encryptionTile(kept, health, now)),
+    has.etcd && backupTile(kept, health, now),
     dimmed(upgradesTile(kept, has, now)),
-    ...(has.kubernetes ? [unconfirmed(leftoversTile(kept, health, now))] : []),
-  ];
+    has.kubernetes && unconfirmed(leftoversTile(kept, health, now)),
+  ]);
 }
 
 function describeAge(facts: ClusterFacts | undefined, isLive: boolean, now: number): string {
@@ -401,7 +411,7 @@ function changeSections({ changes, now }: ClusterKnowledge): readonly ReportSect
   const own = changes.map(
     ({ sentence, at, firstKey, id }): ReportLine<OverviewButton> => ({
       text: sentence,
-      detail: [...(firstKey ? [shortenedKey(firstKey)] : []), ageText(at, now)].join(' · '),
+      detail: presentItems([firstKey && shortenedKey(firstKey), ageText(at, now)]).join(' · '),
       action: { id: 'undo', label: l10n.t('Undo'), [about]: id },
     }),
   );

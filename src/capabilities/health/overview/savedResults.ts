@@ -25,7 +25,10 @@ const storedResults = list(
   maxKept,
 );
 
-/** The saved verdict of a backup, or of a check that is too expensive to repeat automatically. It never contains a value. */
+/**
+ * The saved verdict of a backup, or of a check that is too expensive to repeat automatically. It never contains a
+ * value.
+ */
 export type SavedCheck = Omit<ShapeType<typeof storedResults>[number], 'connection' | 'subject'>;
 export type ResultsOfCluster = { readonly [Subject in SavedSubject]?: SavedCheck };
 

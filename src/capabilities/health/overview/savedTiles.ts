@@ -20,7 +20,10 @@ const maxAge = 7 * day;
 /** The maximum length of the figure of a tile, in characters. A longer sentence is shown below a short summary. */
 const maxFigure = 24;
 
-/** Shows what the health check has found, unless Check Backups knows more. Without both, shows the last snapshot of this machine. */
+/**
+ * Shows what the health check has found, unless Check Backups knows more. Without both, shows the last snapshot of this
+ * machine.
+ */
 export function backupTile(
   { backup, backupCheck }: ResultsOfCluster,
   health: HealthOutcome | undefined,
@@ -76,7 +79,10 @@ function rateOwnBackup(problem: string | undefined, age: number): Level {
   return age > day ? 'information' : 'good';
 }
 
-/** Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an audit. */
+/**
+ * Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an
+ * audit.
+ */
 export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | undefined, now: number): JudgedTile {
   const { encryption } = kept;
   const actions: readonly ReportAction[] = [{ id: 'auditEncryption', label: l10n.t('Audit…') }];
@@ -122,7 +128,10 @@ function countedSecrets({
   return { level: 'bad', figure, detail: '' };
 }
 
-/** Returns the result that replaces a saved audit if a later health check has read all Secrets, and found a different number in plaintext. */
+/**
+ * Returns the result that replaces a saved audit if a later health check has read all Secrets, and found a different
+ * number in plaintext.
+ */
 export function recountedAudit({ encryption }: ResultsOfCluster, health: HealthOutcome): SavedCheck | undefined {
   const secrets = health.kind === 'examined' ? health.facts.kubernetes?.value?.secrets : undefined;
   const at = keysReadAt(health);

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
-import { groupBy } from '../../../core/base/collections';
+import { groupBy, presentItems } from '../../../core/base/collections';
 import { EtcdscopeError, throwIfAborted } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
@@ -128,7 +128,9 @@ async function* chosenPaths([newest]: KeyStates['states'], part: string, signal:
   }
 }
 
-/** The number of fields that are ordered by their last write. An object can have 100,000 fields, each with 200 managers. */
+/**
+ * The number of fields that are ordered by their last write. An object can have 100,000 fields, each with 200 managers.
+ */
 const maxOrdered = 1000;
 
 /** These never change, or change with every write. */
@@ -161,7 +163,8 @@ async function blamedFields(
 }
 
 function byImportance(a: BlamedField, b: BlamedField): number {
-  const [[first], [second]] = [a.writes, b.writes];
+  const [first] = a.writes;
+  const [second] = b.writes;
   return (
     Number(a.isRoutine) - Number(b.isRoutine) ||
     Number((second?.revision ?? 0n) - (first?.revision ?? 0n)) ||
@@ -205,7 +208,11 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
     title,
     items: own.map(each => {
       const [value, former] = each.writes.map(write => valueText(write, each));
-      return [{ code: each.name }, `: ${value}`, ...(former === undefined ? [] : [` · ${l10n.t('was {0}', former)}`])];
+      return presentItems([
+        { code: each.name },
+        `: ${value}`,
+        former !== undefined && ` · ${l10n.t('was {0}', former)}`,
+      ]);
     }),
   }));
   const reading = {
@@ -224,6 +231,6 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
     sections:
       isChosen || fields.total === 0
         ? timelines
-        : [...groups, ...(routine.length > 0 ? [others] : []), ...(isInexact ? [reading] : [])],
+        : presentItems([...groups, routine.length > 0 && others, isInexact && reading]),
   };
 }

@@ -1,5 +1,7 @@
 /** Describes the history of a field, without claiming more than the sources prove. */
+
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import type { FieldHistory, FieldPeriod } from '../../../core/kubernetes/blame/fieldHistory';
@@ -18,8 +20,8 @@ export interface FieldWrite {
   readonly value: string | undefined;
   readonly isSet: boolean;
   /**
-   * True if a source has the write itself. Otherwise, it was at `revision` or earlier, `writers` are the managers of the field, and `time` is
-   * the latest possible one.
+   * True if a source has the write itself. Otherwise, it was at `revision` or earlier, `writers` are the managers of
+   * the field, and `time` is the latest possible one.
    */
   readonly isExact: boolean;
   readonly revision: bigint;
@@ -86,8 +88,8 @@ function namesOf(owners: readonly FieldOwner[]): readonly string[] {
 }
 
 /**
- * Returns the latest time at which the value can have been set. A write removes a field from all managers but the writer, so the earliest
- * time of its managers is that limit.
+ * Returns the latest time at which the value can have been set. A write removes a field from all managers but the
+ * writer, so the earliest time of its managers is that limit.
  */
 function latestTime({ owners, first }: FieldPeriod<WrittenState>): TimeSpan | undefined {
   const times = [...owners.map(({ time, isLikely }) => (isLikely ? undefined : time)), first.time?.to];
@@ -121,7 +123,8 @@ export function whenText(write: FieldWrite, timeText: (time: TimeSpan) => string
 
 /** Returns "3 hours ago", or "between 5 minutes and 3 hours ago" if the time is not known more exactly. */
 export function agoText({ from, to }: TimeSpan): string {
-  const [least, max] = [Date.now() - to, Date.now() - from];
+  const least = Date.now() - to;
+  const max = Date.now() - from;
   if (least < -60_000) {
     return l10n.t('{0} in the future', durationText(-least));
   }
@@ -150,7 +153,7 @@ export function lineText(write: FieldWrite, former: FieldWrite | undefined): str
     former?.value !== undefined
       ? l10n.t('was {0}', former.value)
       : former && (former.isSet ? l10n.t('changed') : l10n.t('added'));
-  return [`${whoText(write)}, ${whenText(write, agoText)}`, ...(was ? [was] : [])].join(' · ');
+  return presentItems([`${whoText(write)}, ${whenText(write, agoText)}`, was || undefined]).join(' · ');
 }
 
 /** Returns a text such as "Changed 3 minutes ago by kubectl-edit". */

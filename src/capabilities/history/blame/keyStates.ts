@@ -55,7 +55,10 @@ export interface StateOptions extends AuditContext {
   readonly decrypt?: (source: Source, keyValue: KeyValue) => Promise<Uint8Array | undefined>;
   /** Reads only back to the last write that was more than a status, and what it replaced. */
   readonly isBrief?: boolean;
-  /** The result of an earlier call. Its states are reused, so that a key that changes every second costs one read each time. */
+  /**
+   * The result of an earlier call. Its states are reused, so that a key that changes every second costs one read each
+   * time.
+   */
   readonly earlier?: readonly WrittenState[] | undefined;
 }
 
@@ -75,7 +78,8 @@ export async function readKeyStates(own: Source, key: Uint8Array, options: State
   const { signal, files = [] } = options;
   throwIfAborted(signal);
   const { values, isCut } = await ownValues(own, key, options);
-  const [newest, oldest] = [values[0]?.keyValue, values.at(-1)?.keyValue];
+  const newest = values[0]?.keyValue;
+  const oldest = values.at(-1)?.keyValue;
   const { writes, ...unused } = await joinFiles(
     {
       source: own,
@@ -111,7 +115,9 @@ function recordedWriteOf(found: FoundValue): RecordedWrite & { readonly found: F
   return { ...keyValue, isEstimate, found, readValue: async () => keyValue.value };
 }
 
-/** Reads the values of a key from newest to oldest: the state just before a write is the result of the previous write. */
+/**
+ * Reads the values of a key from newest to oldest: the state just before a write is the result of the previous write.
+ */
 async function ownValues(
   source: Source,
   key: Uint8Array,
@@ -123,7 +129,8 @@ async function ownValues(
   const first = await reader.range({ key, revision }, { signal });
   const values: FoundValue[] = [];
   let [keyValue]: readonly (KeyValue | undefined | 'compacted')[] = first.keyValues;
-  let [at, bytes] = [revision ?? first.revision, 0];
+  let at = revision ?? first.revision;
+  let bytes = 0;
   let state: ObjectState | undefined;
   while (keyValue && keyValue !== 'compacted') {
     const { modRevision, version, value }: KeyValue = keyValue;

@@ -4,7 +4,10 @@ import type { ClusterCondition } from '../../../core/health/members/quorum';
 import { errorSummary } from '../../../report/errors/errorSentences';
 import { firstNames, nameText } from '../../../report/messageText';
 
-/** Returns sentences about how the condition of a cluster has changed. Returns none for the first check of a healthy cluster. */
+/**
+ * Returns sentences about how the condition of a cluster has changed. Returns none for the first check of a healthy
+ * cluster.
+ */
 export function conditionSentences(before: ClusterCondition | undefined, now: ClusterCondition): readonly string[] {
   const names = ({ unreachable }: Pick<ClusterCondition, 'unreachable'> = { unreachable: [] }) =>
     firstNames(unreachable, 10, nameText);

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../../core/base/collections';
+import { groupBy, presentItems } from '../../../core/base/collections';
 import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
 import type {
   ChangeTimeline,
@@ -100,7 +100,7 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
   const advice = l10n.t(
     'With a prefix, only the history is read. Filter by namespace or resource to also search what objects record.',
   );
-  const notice = [...(header.notice ?? []), ...gapTexts(timeline), ...(timeline.omitsRecords ? [advice] : [])].join(
+  const notice = presentItems([...(header.notice ?? []), ...gapTexts(timeline), timeline.omitsRecords && advice]).join(
     ' ',
   );
   const times = [...lines, ...problems].flatMap(({ time }) => time ?? []).map(utcTimeText);
@@ -109,10 +109,10 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
     const text = look.timeText?.(time) ?? utcTimeText(time);
     return otherDays.length === 0 && text.startsWith(`${day} `) ? text.slice(11, 19) : text;
   };
-  const findings = [
+  const findings = presentItems([
     ...lines.map(line => findingOf(timeline, line, timeText, look.actionsOf?.(line) ?? [])),
-    ...(folded.count > 0 ? [{ ...foldedFinding(timeline), ...(look.unfold && { action: look.unfold }) }] : []),
-  ];
+    folded.count > 0 && { ...foldedFinding(timeline), ...(look.unfold && { action: look.unfold }) },
+  ]);
   const unexplained = problems.filter(({ isExplained }) => !isExplained);
   const sections: readonly (ReportSection<TimelineButton> | false)[] = [
     findings.length > 0 && { title: l10n.t('Most Important First'), findings },
@@ -121,7 +121,7 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
       ...(omittedProblems > 0 && { text: [l10n.t('Problems that are not listed: {0}.', numberText(omittedProblems))] }),
       findings: unexplained.map(problem => ({
         level: problem.isOver ? 'information' : 'warning',
-        title: [...(problem.time === undefined ? [] : [timeText(problem.time)]), objectProblemText(problem)].join(
+        title: presentItems([problem.time !== undefined && timeText(problem.time), objectProblemText(problem)]).join(
           ' · ',
         ),
         items: [],
@@ -134,18 +134,18 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
   ];
   return {
     title: focus === undefined ? l10n.t('What Changed') : l10n.t('Why Is This Unhealthy?'),
-    facts: [
+    facts: presentItems([
       ...(earlier
         ? [`${atRevision(earlier.name, since)} → ${atRevision(source.name, until)}`]
-        : [
+        : presentItems([
             source.name,
-            ...(timeline.sinceTime ? [l10n.t('since {0}', timeText(timeline.sinceTime))] : []),
+            timeline.sinceTime ? l10n.t('since {0}', timeText(timeline.sinceTime)) : undefined,
             l10n.t('from revision {0} to {1}', numberText(since), numberText(until)),
-          ]),
-      ...(source.isDigestSkipped ? [l10n.t('digest not checked')] : []),
+          ])),
+      source.isDigestSkipped && l10n.t('digest not checked'),
       ...filters.map(filter => l10n.t('only {0}', nameText(filter))),
-      ...(day !== undefined && otherDays.length === 0 ? [`${day} UTC`] : []),
-    ],
+      day !== undefined && otherDays.length === 0 && `${day} UTC`,
+    ]),
     ...(notice !== '' && { notice: [notice] }),
     verdict: decideVerdict(timeline),
     sections: sections.filter(section => section !== false),
@@ -174,10 +174,10 @@ export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
     text: [l10n.t('This copies the write-ahead log of a member, which contains every Secret, and reads it.')],
     commands: [`(umask 077; ${timeline.logCopy}); etcdscope changes --wal member.tgz`],
   };
-  const offers = [
+  const offers = presentItems([
     ...beforeThisSections(timeline.source, timeline.files, moments),
-    ...(timeline.logCopy ? [fetching] : []),
-  ];
+    timeline.logCopy ? fetching : undefined,
+  ]);
   const more =
     timeline.omittedLines > 0 && timeline.lines.length < maxLines
       ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, timeline.lines.length + timeline.omittedLines)}`)}`
@@ -259,32 +259,26 @@ function rateTimeline({ lines, focus }: Timeline, { isUnhealthy, stopped }: Head
 
 function explainHeadline(timeline: Timeline, { alarming, worst, cause, isDrain }: Headline): readonly string[] {
   const user = alarming?.cause.neededBy;
-  return [
-    ...(timeline.followsRestore
-      ? [
-          l10n.t(
-            'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
-          ),
-        ]
-      : []),
-    ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
-    ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
-    ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
-    ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
-    ...(timeline.focusState &&
-    !isDrain &&
-    (alarming || worst?.isOver || (worst && timeline.focusState !== 'rollingOut'))
-      ? [`${sentenceOf(timeline)}.`]
-      : []),
-    ...(timeline.blockingBudgets?.length
-      ? [
-          l10n.t(
-            'At least these budgets of the cluster allow no eviction now: {0}.',
-            firstNames(timeline.blockingBudgets, maxNamedBudgets, nameText),
-          ),
-        ]
-      : []),
-  ];
+  return presentItems([
+    timeline.followsRestore &&
+      l10n.t(
+        'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
+      ),
+    user && l10n.t('{0} still refers to it, and can fail without it.', objectText(user)),
+    cause?.role === 'likely' && l10n.t('Likely cause: {0}.', briefText(cause)),
+    cause?.role === 'possible' && l10n.t('Possible cause: {0}.', briefText(cause)),
+    worst && !worst.isExplained && l10n.t('No change that was found explains it.'),
+    timeline.focusState &&
+      !isDrain &&
+      (alarming || worst?.isOver || (worst && timeline.focusState !== 'rollingOut')) &&
+      `${sentenceOf(timeline)}.`,
+    timeline.blockingBudgets?.length
+      ? l10n.t(
+          'At least these budgets of the cluster allow no eviction now: {0}.',
+          firstNames(timeline.blockingBudgets, maxNamedBudgets, nameText),
+        )
+      : undefined,
+  ]);
 }
 
 function adviseOnSpan(timeline: Timeline, { worst, cause }: Headline): readonly string[] {
@@ -303,37 +297,40 @@ function adviseOnSpan(timeline: Timeline, { worst, cause }: Headline): readonly 
 
 function explainMissingChanges(timeline: Timeline, { worst }: Headline): readonly string[] {
   const { lines } = timeline;
-  return [
-    ...(worst &&
-    !worst.isExplained &&
-    timeline.recordedSince !== undefined &&
-    timeline.files.length > 0 &&
-    !timeline.hasAuditLog
-      ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
-      : []),
-    ...(worst && timeline.filters.length > 0 && lines.length + timeline.folded.count === 0
-      ? [`${l10n.t('No change matches the filter')}.`]
-      : []),
-    ...(timeline.writer !== undefined && lines.length === 0 && !timeline.hasAuditLog
-      ? [l10n.t('Writers are field managers. An audit log adds the users.')]
-      : []),
-  ];
+  return presentItems([
+    worst &&
+      !worst.isExplained &&
+      timeline.recordedSince !== undefined &&
+      timeline.files.length > 0 &&
+      !timeline.hasAuditLog &&
+      l10n.t('The list of deleted keys can still have some from unused parts of the file.'),
+    worst &&
+      timeline.filters.length > 0 &&
+      lines.length + timeline.folded.count === 0 &&
+      `${l10n.t('No change matches the filter')}.`,
+    timeline.writer !== undefined &&
+      lines.length === 0 &&
+      !timeline.hasAuditLog &&
+      l10n.t('Writers are field managers. An audit log adds the users.'),
+  ]);
 }
 
 function describeOtherFindings(timeline: Timeline, { stopped, alarming, worst, cause }: Headline): readonly string[] {
   const { problems, omittedProblems, lines, focus } = timeline;
   const others = problems.length + omittedProblems - (worst ? 1 : 0);
   const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
-  return [
-    ...(others > 0 ? [l10n.t('Other problems: {0}.', numberText(others))] : []),
-    ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
+  return presentItems([
+    others > 0 && l10n.t('Other problems: {0}.', numberText(others)),
+    focus !== undefined && !worst && l10n.t('etcd does not record failed requests or slow responses.'),
     ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
-    ...(stopped && stopped !== cause && stopped !== alarming ? [l10n.t('Also found: {0}.', briefText(stopped))] : []),
-    ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
-  ];
+    stopped && stopped !== cause && stopped !== alarming && l10n.t('Also found: {0}.', briefText(stopped)),
+    stopped && l10n.t('A controller may have stopped, so a status can be outdated.'),
+  ]);
 }
 
-/** Returns true for a weak cause that is a change of the unhealthy workload itself, or only the trace of an earlier one. */
+/**
+ * Returns true for a weak cause that is a change of the unhealthy workload itself, or only the trace of an earlier one.
+ */
 function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
   return evidence === 'related' && (path?.at(-1)?.edge === 'belongsTo' || cause.action === 'rewritten');
 }
@@ -341,15 +338,15 @@ function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
 /** Returns how much was read, and what is omitted. */
 function extentTexts(timeline: Timeline): readonly string[] {
   const { omittedLines, focus } = timeline;
-  return [
+  return presentItems([
     ...describeReadNamespaces(timeline),
-    ...(timeline.omitsEarlierProblem ? [l10n.t('Trouble that began before this span can be missing.')] : []),
+    timeline.omitsEarlierProblem && l10n.t('Trouble that began before this span can be missing.'),
     // These numbers are from before the filters.
     ...(focus === undefined && timeline.filters.length === 0
       ? [describeWriteCount(timeline), ...routineTexts(timeline)]
       : []),
-    ...(omittedLines > 0 ? [l10n.t('More lines that are not shown: {0}.', numberText(omittedLines))] : []),
-  ];
+    omittedLines > 0 && l10n.t('More lines that are not shown: {0}.', numberText(omittedLines)),
+  ]);
 }
 
 function describeReadNamespaces({ readNamespaces, problems }: Timeline): readonly string[] {
@@ -475,29 +472,25 @@ function findingOf(
     timeline.lines.find(
       other => other.path && [...other.problems, other.through].some(each => isSame(problem, each)),
     ) === line;
-  const reasons = [
-    ...groupBy([...problems, ...(through ? [through] : [])].filter(isFirst), ({ symptom }) => symptom).values(),
-  ];
+  const reasons = [...groupBy(presentItems([...problems, through]).filter(isFirst), ({ symptom }) => symptom).values()];
   return {
     level: chooseLevel(line),
     title: `${whenText(timeline, line, timeText)} · ${causeText(line)}`,
     items: [],
-    paragraphs: [
-      ...(role ? [labeled(roleText(role), firstNames(problems, namedProblems, objectProblemText))] : []),
-      ...(isCause && through ? [labeled(l10n.t('Through'), objectProblemText(through))] : []),
-      ...(isCause ? [labeled(l10n.t('Why'), pathToCauseText(line))] : []),
+    paragraphs: presentItems([
+      role && labeled(roleText(role), firstNames(problems, namedProblems, objectProblemText)),
+      isCause && through && labeled(l10n.t('Through'), objectProblemText(through)),
+      isCause && labeled(l10n.t('Why'), pathToCauseText(line)),
       ...(isCause ? reasons.flatMap(messageOf) : []),
       ...(isCause && cause.object?.kind === 'Service' && !through ? selectorOf(problems[0]) : []),
-      ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
-      ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
+      isCause && trigger && labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · ')),
+      cause.neededBy && labeled(l10n.t('Still used by'), objectText(cause.neededBy)),
       ...trafficRiskTexts(cause).map(text => labeled(l10n.t('Note'), text)),
       ...effectTexts(line, timeline).map(({ label, text }) => labeled(label, text)),
-      ...(isTooEarly ? [labeled(l10n.t('Before the requested time'), tooEarly)] : []),
-      ...(isCause && isUnrecorded(cause) && !cause.isRecorded
-        ? [labeled(l10n.t('Writer'), unrecordedReason(cause.fields))]
-        : []),
-      ...(action ? [] : [key]),
-    ],
+      isTooEarly && labeled(l10n.t('Before the requested time'), tooEarly),
+      isCause && isUnrecorded(cause) && !cause.isRecorded && labeled(l10n.t('Writer'), unrecordedReason(cause.fields)),
+      !action && key,
+    ]),
     commands: [],
     ...(action && { action, nextActions }),
   };
@@ -540,7 +533,7 @@ export function gapTexts(timeline: Timeline): readonly string[] {
     const missing = source.isKine
       ? l10n.t('Earlier deletions and removed fields are missing: an audit log has them.')
       : l10n.t('Earlier deletions and removed fields are missing: a write-ahead log or an audit log has them.');
-    return [begin, l10n.t('Trouble that has ended can be missing.'), ...(hasAuditLog ? [] : [missing]), ...other];
+    return presentItems([begin, l10n.t('Trouble that has ended can be missing.'), !hasAuditLog && missing, ...other]);
   }
   if (source.isKine && (isSinceUnknown || gap === 'compacted')) {
     return [l10n.t('This begins at revision {0}: kine has no earlier history.', revision)];
@@ -553,20 +546,17 @@ export function gapTexts(timeline: Timeline): readonly string[] {
     'The known history begins later than that, at revision {0}. The write-ahead log of a member can go back further.',
     revision,
   );
-  return [...(isSinceUnknown ? [unknown] : []), ...(gap === 'compacted' ? [compacted] : other)];
+  return presentItems([isSinceUnknown && unknown, ...(gap === 'compacted' ? [compacted] : other)]);
 }
 
 function readingTexts({ isDifference, hasAuditLog, lines }: Timeline): readonly string[] {
-  return [
+  return presentItems([
     l10n.t('Causes are inferred: etcd records none.'),
-    ...(!hasAuditLog && lines.some(({ cause }) => cause.object)
-      ? [l10n.t('Writers are field managers. An audit log adds the users.')]
-      : []),
-    ...(isDifference
-      ? [l10n.t('Two states show neither the order of their differences nor what was undone between them.')]
-      : []),
-    ...(lines.some(({ time, isTimeExact }) => time !== undefined && !isTimeExact)
-      ? [l10n.t('A time with ~ is estimated: etcd stores none.')]
-      : []),
-  ];
+    !hasAuditLog &&
+      lines.some(({ cause }) => cause.object) &&
+      l10n.t('Writers are field managers. An audit log adds the users.'),
+    isDifference && l10n.t('Two states show neither the order of their differences nor what was undone between them.'),
+    lines.some(({ time, isTimeExact }) => time !== undefined && !isTimeExact) &&
+      l10n.t('A time with ~ is estimated: etcd stores none.'),
+  ]);
 }

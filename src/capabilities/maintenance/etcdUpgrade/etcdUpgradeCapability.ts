@@ -66,8 +66,8 @@ const places = ['pods/kube-system/etcd-', 'pods/openshift-etcd/etcd-'];
 const maxPods = 20;
 
 /**
- * Returns how the members are started, from the static Pods in which they run: the kubelet copies their manifests to the API server, and
- * so into etcd itself. Empty if etcd does not run in Pods of the cluster that it serves.
+ * Returns how the members are started, from the static Pods in which they run: the kubelet copies their manifests to
+ * the API server, and so into etcd itself. Empty if etcd does not run in Pods of the cluster that it serves.
  * @param registries The prefixes of the API servers, without a trailing slash.
  * @throws any error of the reader.
  */

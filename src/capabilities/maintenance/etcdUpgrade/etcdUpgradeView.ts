@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { HealthCheck } from '../../../core/health/healthReport';
 import { assumeSetup } from '../../../core/nodes/distributions';
 import type { EtcdUpgradeReport } from '../../../core/operations';
@@ -60,12 +61,12 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView<EtcdUpgrade
       l10n.t('releases known as of {date}', { date: checkedOn }),
     ],
     verdict: concernVerdict(check.concern, own, own.level === 'good' ? '' : `${own.sentence}.`),
-    sections: [
-      ...(findings.length > 0 ? [{ title: l10n.t('Findings'), findings }] : []),
+    sections: presentItems([
+      findings.length > 0 && { title: l10n.t('Findings'), findings },
       ...(hasSteps ? [...uncheckedSection(check), { title: l10n.t('Steps'), steps: stepsOf(check) }] : []),
       checkedSection(check),
-      ...(isDowngrade && hasSteps ? [commandSection(check)] : []),
-    ],
+      isDowngrade && hasSteps && commandSection(check),
+    ]),
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
       // Otherwise, it is below what is still to be checked.
@@ -210,34 +211,27 @@ function stepsOf({ report }: EtcdUpgradeCheck): readonly ReportStep[] {
     detail: prose(detail),
   });
   const last = order.length - 1;
-  return [
+  return presentItems([
     step(
       l10n.t('Save a snapshot'),
       l10n.t('Run **etcd: Save Snapshot…** to be able to restore the cluster if the upgrade fails.'),
     ),
-    ...(outdated
-      ? [
-          step(
-            l10n.t('Update all members to {newest}', { newest: outdated.newest }),
-            l10n.t('One after the other. Then check again.'),
-          ),
-        ]
-      : []),
-    ...(obstacles.some(({ id }) => id === 'flags')
-      ? [step(l10n.t('Change the flags of the members'), l10n.t('Those that are named above.'))]
-      : []),
-    ...(isDowngrade
-      ? [
-          step(
-            l10n.t('Enable the downgrade'),
-            l10n.t(
-              'With the commands below. Continue when each member reports the storage version {to}.0. Until the last member is replaced, `etcdctl downgrade cancel` takes it back.',
-              { to },
-            ),
-            isDowngradeRunning(report),
-          ),
-        ]
-      : []),
+    outdated &&
+      step(
+        l10n.t('Update all members to {newest}', { newest: outdated.newest }),
+        l10n.t('One after the other. Then check again.'),
+      ),
+    obstacles.some(({ id }) => id === 'flags') &&
+      step(l10n.t('Change the flags of the members'), l10n.t('Those that are named above.')),
+    isDowngrade &&
+      step(
+        l10n.t('Enable the downgrade'),
+        l10n.t(
+          'With the commands below. Continue when each member reports the storage version {to}.0. Until the last member is replaced, `etcdctl downgrade cancel` takes it back.',
+          { to },
+        ),
+        isDowngradeRunning(report),
+      ),
     ...order.map(({ name, version, isLeader, isDone }, index) =>
       step(
         describeNodeStep({
@@ -245,28 +239,28 @@ function stepsOf({ report }: EtcdUpgradeCheck): readonly ReportStep[] {
           node: assumeSetup('other', { name }),
           version: isDone ? version : recommended,
         }),
-        [
-          ...(isLeader && order.length > 1
-            ? [l10n.t('It is the leader: move the leadership to a different member first.')]
-            : []),
+        presentItems([
+          isLeader && order.length > 1 && l10n.t('It is the leader: move the leadership to a different member first.'),
           index === last && !isDowngrade
             ? wayBack(to)
             : l10n.t(
                 'Continue when all members are healthy. Until the last one is replaced, the health check reports different versions.',
               ),
-        ].join(' '),
+        ]).join(' '),
         isDone,
       ),
     ),
     step(l10n.t('Run a health check'), l10n.t('All members report {to}.', { to })),
-  ];
+  ]);
 }
 
 function isDowngradeRunning({ obstacles }: EtcdUpgradeReport): boolean {
   return obstacles.some(({ id }) => id === 'downgradeRunning');
 }
 
-/** Returns how to return to the earlier release once all members are replaced (etcd.io, "Downgrading etcd clusters"). */
+/**
+ * Returns how to return to the earlier release once all members are replaced (etcd.io, "Downgrading etcd clusters").
+ */
 function wayBack(to: string): string {
   return to === '3.5'
     ? l10n.t('After this step, restoring the snapshot is the only way back to the earlier release.')

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { EtcdUpgradeReport, RefusedFlag, UpgradeObstacle } from '../../../core/operations';
 import { counted } from '../../../report/foundObjects';
 import { nameText } from '../../../report/messageText';
@@ -26,10 +27,10 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
       return {
         level: 'bad',
         title: l10n.t('There is no known direct way from etcd {from} to {to}', { from, to }),
-        text: [
+        text: presentItems([
           l10n.t('etcd changes by one minor release at a time, and completes each change first.'),
-          ...(obstacle.targets.length > 0 ? [l10n.t('The listed releases are the targets that etcdscope knows.')] : []),
-        ].join(' '),
+          obstacle.targets.length > 0 && l10n.t('The listed releases are the targets that etcdscope knows.'),
+        ]).join(' '),
         items: namesOf(obstacle.targets),
       };
     case 'unknownRelease':

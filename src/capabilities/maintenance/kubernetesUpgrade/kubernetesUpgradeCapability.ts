@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import type { Shape } from '../../../core/base/shape';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { checkedOn } from '../../../core/inspection/versions/removedVersions.generated';
@@ -69,15 +70,17 @@ export const kubernetesUpgradeCapability: Capability<
 
 /** Returns the lines of the CSV file. */
 function versionRows({ stored }: UpgradeCheck): readonly (readonly string[])[] {
-  const rows = stored.resources.flatMap(({ resource, versions, unknown }) => [
-    ...versions.map(({ apiVersion, count, removedIn = '', unreadableIn = '' }) => [
-      resource,
-      apiVersion,
-      String(count),
-      removedIn,
-      unreadableIn,
+  const rows = stored.resources.flatMap(({ resource, versions, unknown }) =>
+    presentItems([
+      ...versions.map(({ apiVersion, count, removedIn = '', unreadableIn = '' }) => [
+        resource,
+        apiVersion,
+        String(count),
+        removedIn,
+        unreadableIn,
+      ]),
+      unknown.count > 0 && [resource, '', String(unknown.count), '', ''],
     ]),
-    ...(unknown.count > 0 ? [[resource, '', String(unknown.count), '', '']] : []),
-  ]);
+  );
   return [['resource', 'stored as', 'objects', 'no longer served in', 'no longer readable in'], ...rows];
 }

@@ -6,8 +6,8 @@ import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
 
 /**
- * Returns the Kubernetes release of a cluster, such as `1.36`, as its first node reports it. The API server may already be newer by
- * up to three releases. Undefined if there are no nodes, or if their objects are unreadable.
+ * Returns the Kubernetes release of a cluster, such as `1.36`, as its first node reports it. The API server may already
+ * be newer by up to three releases. Undefined if there are no nodes, or if their objects are unreadable.
  * @param registries The prefixes of the API servers, without a trailing slash.
  * @throws any error of the reader.
  */

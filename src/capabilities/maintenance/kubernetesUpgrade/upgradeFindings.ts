@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { batchesOf } from '../../../core/base/collections';
+import { batchesOf, presentItems } from '../../../core/base/collections';
 import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellWord';
 import type { CustomResourceVersions } from '../../../core/inspection/versions/storedVersions';
@@ -184,32 +184,34 @@ function minorOf(release: string): number {
 /** The first release with StorageVersionMigration in its stable form (Kubernetes' changelog of 1.37). */
 const firstWithMigration = 37;
 
-/** Returns the commands that make the API server store all objects of a resource again, in the version that it prefers. */
+/**
+ * Returns the commands that make the API server store all objects of a resource again, in the version that it prefers.
+ */
 function migrationCommands(resource: string, current: string | undefined): readonly string[] {
   const rewrite = rewriteCommands(resource);
   if (rewrite.length === 0 || minorOf(current ?? '') < firstWithMigration) {
     return rewrite;
   }
   const [plural = '', ...group] = resource.split('.');
-  const lines = [
+  const lines = presentItems([
     'apiVersion: storagemigration.k8s.io/v1',
     'kind: StorageVersionMigration',
     'metadata:',
     `  generateName: ${plural}-`,
     'spec:',
     '  resource:',
-    ...(group.length > 0 ? [`    group: ${group.join('.')}`] : []),
+    group.length > 0 && `    group: ${group.join('.')}`,
     `    resource: ${plural}`,
-  ];
+  ]);
   return usesPowerShell()
     ? [`${lines.map(line => `'${line}'`).join(', ')} | kubectl create -f -`]
     : [["kubectl create -f - <<'EOF'", ...lines, 'EOF'].join('\n')];
 }
 
 /**
- * Returns the commands that save the objects of a version and delete them, each by its name: the API server converts all objects of a
- * resource to any version that it serves, so that `--all` would delete those of other versions, too. None if a name or the group does not
- * fit, because the key may have been written by anybody.
+ * Returns the commands that save the objects of a version and delete them, each by its name: the API server converts
+ * all objects of a resource to any version that it serves, so that `--all` would delete those of other versions, too.
+ * None if a name or the group does not fit, because the key may have been written by anybody.
  */
 function deleteCommands({ resource, apiVersion, keys, count }: Removed): readonly string[] {
   const [plural = '', ...rest] = resource.split('.');

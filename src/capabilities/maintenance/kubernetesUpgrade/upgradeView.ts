@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
 import { buildTable } from '../../../report/buildTable';
 import { about } from '../../../report/buttons';
@@ -68,23 +69,19 @@ export function upgradeView(check: UpgradeCheck): ReportView<ObjectsButton> {
     ],
     ...notice(check),
     verdict: decideVerdict(check, parts),
-    sections: [
-      ...(findings.length > 0 ? [findingSection(findings)] : []),
-      ...(unused.length > 0
-        ? [
-            {
-              title: l10n.t('Custom Resources That Can Be Tidied Up'),
-              text: prose(
-                l10n.t(
-                  'No stored object uses these API versions, but the definitions still list them. Remove them from `status.storedVersions` before you remove the versions from a definition.',
-                ),
-              ),
-              findings: unused.map(each => unusedFinding(each, check)),
-            },
-          ]
-        : []),
-      ...(stored.resources.length > 0 ? [versionTable(check)] : []),
-    ],
+    sections: presentItems([
+      findings.length > 0 && findingSection(findings),
+      unused.length > 0 && {
+        title: l10n.t('Custom Resources That Can Be Tidied Up'),
+        text: prose(
+          l10n.t(
+            'No stored object uses these API versions, but the definitions still list them. Remove them from `status.storedVersions` before you remove the versions from a definition.',
+          ),
+        ),
+        findings: unused.map(each => unusedFinding(each, check)),
+      },
+      stored.resources.length > 0 && versionTable(check),
+    ]),
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
@@ -106,12 +103,12 @@ function findingSection(findings: readonly ReportFinding<ObjectsButton>[]): Repo
 
 /** Returns what limits the whole report. */
 function notice({ stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeCheck): Pick<ReportView, 'notice'> {
-  const sentences = [
-    ...(isPartial ? [gapText('permissions')] : []),
-    ...(hasOtherRegistries ? [otherRegistriesText()] : []),
-    ...(stored.isIncomplete || stored.withoutValue > 0 ? [gapText('file')] : []),
-    ...(isCurrent ? [] : [notCurrentText()]),
-  ];
+  const sentences = presentItems([
+    isPartial && gapText('permissions'),
+    hasOtherRegistries && otherRegistriesText(),
+    (stored.isIncomplete || stored.withoutValue > 0) && gapText('file'),
+    !isCurrent && notCurrentText(),
+  ]);
   return sentences.length > 0 ? { notice: [sentences.join(' ')] } : {};
 }
 
@@ -146,10 +143,10 @@ function decideVerdict(
       sentence: counted(sum(unreadable), l10n.t('Kubernetes {release} cannot read 1 object', { release }), count =>
         l10n.t('Kubernetes {release} cannot read {count} objects', { release, count }),
       ),
-      detail: [
+      detail: presentItems([
         l10n.t('Rewrite or delete them before the upgrade. Otherwise, every list of their resource will fail.'),
-        ...(unknown.length > 0 ? [l10n.t('Not checked: {count} objects.', { count: numberText(sum(unknown)) })] : []),
-      ].join(' '),
+        unknown.length > 0 && l10n.t('Not checked: {count} objects.', { count: numberText(sum(unknown)) }),
+      ]).join(' '),
     };
   }
   if (undefinedVersions.length > 0) {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftovers/leftoverReport';
 import {
   clearStatusCommand,
@@ -150,8 +151,8 @@ function listUnblockingCommands(
 const maxMessages = 5;
 
 /**
- * Returns the custom resources that the API server cannot convert, as far as their objects show their names. Undefined if it reported no such
- * problem (k8s.io/apiextensions-apiserver, pkg/apiserver/conversion/webhook_converter.go).
+ * Returns the custom resources that the API server cannot convert, as far as their objects show their names. Undefined
+ * if it reported no such problem (k8s.io/apiextensions-apiserver, pkg/apiserver/conversion/webhook_converter.go).
  */
 function unconvertedResources(
   { key, messages, keys }: TerminatingNamespace,
@@ -167,7 +168,8 @@ function unconvertedResources(
 }
 
 function conversionCommand(resource: string): string {
-  // YAML without quotes, which every shell passes on unchanged. kubectl would take a text that begins with a brace for JSON.
+  // YAML without quotes, which every shell passes on unchanged. kubectl would take a text that begins with a brace for
+  // JSON.
   return `kubectl patch customresourcedefinitions ${resource} --type=merge --patch 'spec: {conversion: {strategy: None, webhook: null}}'`;
 }
 
@@ -199,7 +201,10 @@ function stateText(
       );
 }
 
-/** The second one does what kube-controller-manager does at the end (k8s.io/kubernetes, pkg/controller/namespace/deletion). */
+/**
+ * The second one does what kube-controller-manager does at the end (k8s.io/kubernetes,
+ * pkg/controller/namespace/deletion).
+ */
 function emptyNamespaceCommands({ name, key, finalizers }: TerminatingNamespace): readonly string[] {
   if (finalizers.length > 0) {
     const isNamed = isPlainName(name) && namedByKubectl(key) !== undefined;
@@ -208,7 +213,9 @@ function emptyNamespaceCommands({ name, key, finalizers }: TerminatingNamespace)
   return ['kubectl get apiservices', finalizeCommand(key)].filter(command => command !== undefined);
 }
 
-/** Returns a command for each object that waits for a finalizer. Each is to be copied alone, because it opens an editor. */
+/**
+ * Returns a command for each object that waits for a finalizer. Each is to be copied alone, because it opens an editor.
+ */
 function editCommands(waiting: readonly Leftover[]): readonly string[] {
   return waiting
     .filter(({ cause }) => cause !== '')
@@ -225,7 +232,8 @@ interface Texts {
 
 function textsOf(leftover: Leftover): Texts {
   const { reason, count, keys } = leftover;
-  const [resource, cause] = [nameText(leftover.resource), nameText(leftover.cause)];
+  const resource = nameText(leftover.resource);
+  const cause = nameText(leftover.cause);
   switch (reason) {
     case 'corrupted':
       return {
@@ -274,10 +282,10 @@ function textsOf(leftover: Leftover): Texts {
       };
     case 'tooLarge':
       return {
-        title: [
+        title: presentItems([
           l10n.t('{resource}: at the size limit of a request', { resource }),
-          ...(leftover.cause ? [`(${cause})`] : []),
-        ].join(' '),
+          leftover.cause ? `(${cause})` : undefined,
+        ]).join(' '),
         text: atLimitAdvice(),
         command: keys.flatMap(key => clearStatusCommand(key, leftover.cause.split('.')) ?? []).join('\n') || undefined,
       };
@@ -329,8 +337,8 @@ function stuckTitle(count: number, resource: string, finalizer: string): string 
 }
 
 /**
- * Returns what each finalizer waits for. The usual ones are those of Kubernetes (kubernetes.io, "Finalizers", "Storage Object in Use
- * Protection", "Garbage Collection").
+ * Returns what each finalizer waits for. The usual ones are those of Kubernetes (kubernetes.io, "Finalizers", "Storage
+ * Object in Use Protection", "Garbage Collection").
  * @param lists names with commas between them; empty for objects without a finalizer.
  */
 function finalizerParagraphs(lists: readonly string[]): ReportFinding['paragraphs'] {

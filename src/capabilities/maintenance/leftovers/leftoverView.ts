@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type {
   Leftover,
   LeftoverReason,
@@ -127,17 +128,17 @@ function isWhole({ report, isPartial }: LeftoverCheck): boolean {
 /** Returns what limits the whole report. */
 function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck): readonly string[] {
   const missing = l10n.t('Objects whose owner, namespace, definition or node is gone cannot be recognized.');
-  const gaps = [
-    ...(isPartial ? [gapText('permissions')] : []),
-    ...(report.isIncomplete || report.withoutValue > 0 ? [gapText('file')] : []),
-    ...(report.isAtOneRevision ? [] : [l10n.t('The revision was compacted during the search.')]),
-  ];
-  return [
+  const gaps = presentItems([
+    isPartial && gapText('permissions'),
+    (report.isIncomplete || report.withoutValue > 0) && gapText('file'),
+    !report.isAtOneRevision && l10n.t('The revision was compacted during the search.'),
+  ]);
+  return presentItems([
     ...(gaps.length > 0 ? [...gaps, missing] : []),
-    ...(report.isEachChecked ? [] : [l10n.t('There are too many objects or owners to check each object.')]),
-    ...(hasOtherRegistries ? [otherRegistriesText()] : []),
-    ...(isCurrent ? [] : [notCurrentText()]),
-  ];
+    !report.isEachChecked && l10n.t('There are too many objects or owners to check each object.'),
+    hasOtherRegistries && otherRegistriesText(),
+    !isCurrent && notCurrentText(),
+  ]);
 }
 
 export function uncheckedText(encrypted: number): string {
@@ -184,7 +185,7 @@ function decideVerdict(check: LeftoverCheck): ReportView['verdict'] {
       counted(stuck, l10n.t('1 namespace cannot be deleted'), count =>
         l10n.t('{count} namespaces cannot be deleted', { count }),
       ),
-      ...(count > 0 ? [`${leftOver}.`] : []),
+      ...presentItems([count > 0 && `${leftOver}.`]),
     );
   }
   if (count > 0) {

@@ -9,7 +9,8 @@ import type { Source } from '../../source';
 import { isDecryptionFailure } from '../../values/encryptionHazards';
 
 /**
- * As `findLeftovers`. The objects that the given EncryptionConfiguration fails on are a finding instead of "not checked".
+ * As `findLeftovers`. The objects that the given EncryptionConfiguration fails on are a finding instead of "not
+ * checked".
  * @throws whatever the reader throws.
  */
 export async function findLeftoversIn(

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { ShapeType } from '../../../core/base/shape';
 import { collectFacts } from '../../../core/health/collectFacts';
 import { type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
@@ -17,19 +18,14 @@ const freeSpaceTexts: OperationTexts<FreeSpacePlan, FreeSpaceButton> = {
       ? { message: stepsQuestion(plan, name), warning: '', confirmLabel: l10n.t('Disarm Alarm') }
       : {
           message: l10n.t("Free space in '{0}'?", name),
-          warning: [
+          warning: presentItems([
             ...planWarnings(plan),
-            ...(plan.steps.some(({ kind }) => kind === 'compact')
-              ? [
-                  l10n.t(
-                    'Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.',
-                  ),
-                ]
-              : []),
+            plan.steps.some(({ kind }) => kind === 'compact') &&
+              l10n.t('Earlier revisions can no longer be read, and deleted keys can no longer be restored from them.'),
             plan.members.length === 1
               ? l10n.t('The cluster does not answer requests while it is defragmented.')
               : l10n.t('One member at a time does not answer requests.'),
-          ].join(' '),
+          ]).join(' '),
           confirmLabel: l10n.t('Free Space'),
         },
 };

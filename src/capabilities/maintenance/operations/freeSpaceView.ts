@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
@@ -82,10 +83,10 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
     return concernVerdict(plan.concern, estimate, `${estimate.sentence}. ${estimate.detail}`);
   }
   if (use < roomyQuotaUse) {
-    const details = [
-      ...(freed < noticeable ? [] : [l10n.t('The plan would free about {amount}.', { amount })]),
+    const details = presentItems([
+      freed < noticeable ? undefined : l10n.t('The plan would free about {amount}.', { amount }),
       l10n.t('It removes history, and each member pauses for a moment.'),
-    ];
+    ]);
     return goodIfSeen(
       isComplete,
       {
@@ -154,8 +155,8 @@ function isMeasured({ steps, liveBytes }: FreeSpacePlan): boolean {
 }
 
 /**
- * Returns the verdict on a cluster that is out of space. An estimate that the plan frees too little can be wrong, and must not make
- * somebody delete keys: running the plan shows it.
+ * Returns the verdict on a cluster that is out of space. An estimate that the plan frees too little can be wrong, and
+ * must not make somebody delete keys: running the plan shows it.
  */
 function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict'] {
   const isVoter = (id: bigint) => plan.members.some(member => member.id === id && !member.isLearner);

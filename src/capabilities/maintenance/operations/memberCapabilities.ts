@@ -56,8 +56,8 @@ function memberCapability<Input>(
 }
 
 /**
- * Returns the ID of a member that the input names. With `0x`, the text is the ID even if the member list does not have it, so that
- * the plan says why, or continues after the member was removed.
+ * Returns the ID of a member that the input names. With `0x`, the text is the ID even if the member list does not have
+ * it, so that the plan says why, or continues after the member was removed.
  * @throws EtcdscopeError as `memberNamed` does.
  */
 function resolveMemberId(members: readonly MemberFacts[], text: string): bigint {

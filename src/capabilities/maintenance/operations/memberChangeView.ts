@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { writeCommands } from '../../../core/nodes/nodeScript';
 import type { NodeStep } from '../../../core/nodes/nodeStep';
 import type {
@@ -31,7 +32,8 @@ export function forgottenMemberChangeView(name: string): ReportView {
 export function memberChangeView(state: OperationState<MemberPlan>, name: string): ChangeView {
   const { plan, phase, report, steps } = state;
   const isAdded = isDone(steps, 'addMember') || plan.steps.every(({ kind }) => kind !== 'addMember');
-  // A member that has a vote must not start with an empty data directory: not the old one before, nor the new one after that.
+  // A member that has a vote must not start with an empty data directory: not the old one before, nor the new one after
+  // that.
   const isStartable = plan.steps.length > 0 && isAdded && !isDone(steps, 'awaitMember');
   const start = plan.start && isStartable ? [startSection(plan.start, plan.runsOnNodes)] : [];
   const isAwaited = phase === 'running' && steps.at(-1)?.step.kind === 'awaitMember';
@@ -91,13 +93,13 @@ function planVerdict(plan: MemberPlan): ReportView['verdict'] {
     // For a time, or from then on, fewer members can fail than now.
     level: Math.min(...spare) < (spare[0] ?? 0) ? 'warning' : 'information',
     sentence: sentences[change.kind],
-    detail: [
-      ...('joined' in change && findStepIndex(plan, 'promoteMember') >= 0
-        ? [l10n.t('It was added earlier, and is still a learner.')]
-        : []),
-      ...(change.kind === 'replace' ? [order] : []),
+    detail: presentItems([
+      'joined' in change &&
+        findStepIndex(plan, 'promoteMember') >= 0 &&
+        l10n.t('It was added earlier, and is still a learner.'),
+      change.kind === 'replace' && order,
       l10n.t('Afterwards: {votes}.', { votes: votesText(votesOf(forecasts.at(-1)?.members ?? [])) }),
-    ].join(' '),
+    ]).join(' '),
   };
 }
 
@@ -124,13 +126,13 @@ function resultVerdict(plan: MemberPlan, report: PlanReport): ReportView['verdic
   const absent = members.filter(({ isAbsent }) => isAbsent).map(({ id }) => memberName(id, { ...plan, members }));
   const last = report.steps.at(-1)?.step;
   const votes = votesOf(members);
-  const detail = [
+  const detail = presentItems([
     last?.kind === 'updateMember'
       ? stepView(last, undefined, plan).detail.join('')
       : l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) }),
-    ...(votes.voters === 2 ? [l10n.t('Two members tolerate no failures. Add a third one.')] : []),
-    ...(plan.changesEndpoints ? [l10n.t('Edit the connection, so that its endpoints are those of the members.')] : []),
-  ].join(' ');
+    votes.voters === 2 && l10n.t('Two members tolerate no failures. Add a third one.'),
+    plan.changesEndpoints && l10n.t('Edit the connection, so that its endpoints are those of the members.'),
+  ]).join(' ');
   const done = { sentence: l10n.t('Done. {votes}', { votes: votesText(votes) }), detail };
   return votes.voters === 2 && absent.length === 0
     ? { ...done, level: 'warning' }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { JournalEntry, Plan, PlanReport, StepReport } from '../../../core/operations';
 import type { Button } from '../../../report/buttons';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
@@ -56,7 +57,7 @@ export function operationView<Own extends Button = never>(
     ...(phase !== 'running' && { takenAt: report?.endedAt ?? takenAt }),
     ...noticeOf(state),
     verdict: chooseVerdict(state, parts),
-    sections: [...parts.before, ...(plan.steps.length === 0 ? [] : [stepsSection]), ...parts.after],
+    sections: presentItems([...parts.before, plan.steps.length !== 0 && stepsSection, ...parts.after]),
     actions: actionsOf(state, parts),
   };
 }
@@ -163,5 +164,5 @@ function actionsOf<Own extends Button>(
     return [againAction()];
   }
   const save: ReportAction = { id: 'saveSnapshot', label: l10n.t('Save Snapshot…') };
-  return [againAction(), ...(plan.steps.length > 0 ? [save] : []), ...actions];
+  return presentItems([againAction(), plan.steps.length > 0 && save, ...actions]);
 }

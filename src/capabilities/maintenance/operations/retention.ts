@@ -34,7 +34,8 @@ export interface HistoryInput {
 }
 
 /**
- * Returns the history that the input wants to keep: undefined if it does not say, and the revision 0n if there is nothing older to remove.
+ * Returns the history that the input wants to keep: undefined if it does not say, and the revision 0n if there is
+ * nothing older to remove.
  * @throws {EtcdscopeError} `operation.badInput`.
  */
 export async function resolveRetention(
@@ -65,8 +66,8 @@ export async function resolveRetention(
 }
 
 /**
- * Returns the first revision to keep, so that `age` milliseconds of history remain; undefined if the times of revisions are unknown that
- * far back.
+ * Returns the first revision to keep, so that `age` milliseconds of history remain; undefined if the times of revisions
+ * are unknown that far back.
  * @param oldest The oldest readable revision. It is returned if the history is shorter than `age`.
  */
 export async function revisionToKeep(

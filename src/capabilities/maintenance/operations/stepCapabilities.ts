@@ -104,7 +104,8 @@ function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): ChosenSt
 
 function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): ChosenSteps {
   requireOwnEndpoints(facts);
-  // Members that are down are skipped only if several were chosen. For a single member, the check of the plan reports that it is down.
+  // Members that are down are skipped only if several were chosen. For a single member, the check of the plan reports
+  // that it is down.
   const skipped = members.length > 1 ? dispensableMembers(facts) : [];
   const ids = members.map(({ id }) => id).filter(id => !skipped.includes(id));
   const steps = defragmentations(facts, ids);

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/operations';
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
 import { namespaceWarning } from '../../../report/intermediaryText';
@@ -34,8 +35,8 @@ function decideStepState(report: StepReport | undefined): ReportStep['state'] {
 }
 
 /**
- * Returns the name of a member for a sentence, with its id if another has the same name at the same time. Before it has a name, a
- * member has its peer URL.
+ * Returns the name of a member for a sentence, with its id if another has the same name at the same time. Before it has
+ * a name, a member has its peer URL.
  * @param id Undefined for the member that the plan adds.
  */
 export function memberName(id: bigint | undefined, plan: Pick<Plan, 'members' | 'steps'>): string {
@@ -231,9 +232,9 @@ export function planWarnings(plan: Plan): readonly string[] {
     { names: names.join(', ') },
   );
   const isPausing = names.length > 0 && plan.steps.some(({ kind }) => kind === 'defragment');
-  return [
+  return presentItems([
     ...differentDataWarnings(plan),
-    ...(isPausing ? [pause] : []),
-    ...(plan.exceedsNamespace ? [namespaceWarning()] : []),
-  ];
+    isPausing && pause,
+    plan.exceedsNamespace && namespaceWarning(),
+  ]);
 }

@@ -17,7 +17,9 @@ export interface EarlierAnalysis extends Pick<SpaceReport, 'revision' | 'prefixe
   readonly database?: DatabaseSpace;
   readonly takenAt: number;
   readonly time: string;
-  /** The name of the snapshot or cluster that the user chose to compare with. Nothing says when it was in that state. */
+  /**
+   * The name of the snapshot or cluster that the user chose to compare with. Nothing says when it was in that state.
+   */
   readonly source?: string;
 }
 
@@ -42,8 +44,8 @@ export interface SpaceAnalysis {
 }
 
 /**
- * Milliseconds. A rate over less time says nothing about the next days. An analysis is compared with one that is at least this old, if
- * there is one.
+ * Milliseconds. A rate over less time says nothing about the next days. An analysis is compared with one that is at
+ * least this old, if there is one.
  */
 export const minInterval = 10 * 60_000;
 

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { largeObjects } from '../../../core/health/checks/space';
 import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
@@ -46,7 +47,8 @@ export const spaceCapability: Capability<
         }),
     ]);
     const takenAt = Date.now();
-    const [database, concern] = facts ? [databaseSpace(facts), spaceConcern(facts, [valuesAtLimit(report.root)])] : [];
+    const database = facts ? databaseSpace(facts) : undefined;
+    const concern = facts ? spaceConcern(facts, [valuesAtLimit(report.root)]) : undefined;
     const time = dateTimeText(takenAt, textLanguage);
     const registries = [...prefixesOfBoth(source)];
     return {
@@ -85,7 +87,10 @@ function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {
     .sort((a, b) => b.size / b.quota - a.size / a.quota)[0];
 }
 
-/** Returns the check of large values for those that the analysis has found at the limit. A light health check reads too few values. */
+/**
+ * Returns the check of large values for those that the analysis has found at the limit. A light health check reads too
+ * few values.
+ */
 function valuesAtLimit(root: Area): typeof largeObjects {
   const keysIn = (area: Area): readonly Area[] => (area.isPrefix ? area.parts.flatMap(keysIn) : [area]);
   const largest = keysIn(root)
@@ -101,12 +106,13 @@ function valuesAtLimit(root: Area): typeof largeObjects {
 
 /** Returns the lines of the CSV file: every area, each after the one that contains it. */
 function areaRows(root: Area): readonly (readonly string[])[] {
-  const rowsOf = (area: Area): readonly (readonly string[])[] => [
-    [keyText(area.key), area.isPrefix ? 'prefix' : 'key', ...numbersOf(area)],
-    ...area.parts.flatMap(rowsOf),
-    // The keys below a prefix that have no lines of their own.
-    ...(area.rest.keys > 0 ? [[keyText(area.key), 'smaller keys', ...numbersOf(area.rest)]] : []),
-  ];
+  const rowsOf = (area: Area): readonly (readonly string[])[] =>
+    presentItems([
+      [keyText(area.key), area.isPrefix ? 'prefix' : 'key', ...numbersOf(area)],
+      ...area.parts.flatMap(rowsOf),
+      // The keys below a prefix that have no lines of their own.
+      area.rest.keys > 0 && [keyText(area.key), 'smaller keys', ...numbersOf(area.rest)],
+    ]);
   return [['key', 'type', 'bytes', 'keys', 'writes', 'bytes of older revisions'], ...rowsOf(root)];
 }
 

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
 import { nothing, type PrefixTotals, type Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -33,17 +34,18 @@ export function changesSection({ report, before, takenAt, database }: SpaceAnaly
     : [
         {
           title,
-          text: [
+          text: presentItems([
             before.source === undefined
               ? l10n.t('Compared with the analysis of {time}.', { time: before.time })
               : l10n.t('Compared with {name}, revision {revision}.', {
                   name: nameText(before.source),
                   revision: numberText(Number(before.revision)),
                 }),
-            ...(before.source === undefined && takenAt - before.takenAt < minInterval && database
-              ? [l10n.t(' Analyze again 10 minutes after it to see when the database reaches its quota.')]
-              : []),
-          ],
+            before.source === undefined &&
+              takenAt - before.takenAt < minInterval &&
+              database &&
+              l10n.t(' Analyze again 10 minutes after it to see when the database reaches its quota.'),
+          ]),
           table: buildTable(rows, [
             { title: l10n.t('Prefix'), cell: ({ name }) => name },
             { title: l10n.t('Size'), cell: ({ bytes }) => signedText(bytes, 'bytes'), isNumber: true },
@@ -80,13 +82,17 @@ function difference(now: Totals, earlier: Totals): Totals {
   };
 }
 
-/** Returns the prefixes whose sums have changed, the largest change first, also those that are gone. None if one side had too many to keep. */
+/**
+ * Returns the prefixes whose sums have changed, the largest change first, also those that are gone. None if one side
+ * had too many to keep.
+ */
 function changesOf(before: EarlierAnalysis, { prefixes }: SpaceReport): readonly PrefixTotals[] {
   if (before.prefixes.length === 0 || prefixes.length === 0) {
     return [];
   }
   const byPrefix = (entries: readonly PrefixTotals[]) => new Map(entries.map(entry => [keyText(entry.prefix), entry]));
-  const [earlier, now] = [byPrefix(before.prefixes), byPrefix(prefixes)];
+  const earlier = byPrefix(before.prefixes);
+  const now = byPrefix(prefixes);
   return [...new Map([...earlier, ...now])]
     .map(([name, { prefix }]) => ({ prefix, ...difference(now.get(name) ?? nothing, earlier.get(name) ?? nothing) }))
     .filter(({ bytes, keys, writes }) => bytes !== 0 || keys !== 0 || writes !== 0)

@@ -102,7 +102,8 @@ const minNotable = 32 * 1024 ** 2;
 /** The share of the current keys from which older revisions are worth a sentence. */
 const notablePast = 0.1;
 /** Shares of the quota. */
-const [warningShare, badShare] = [0.8, 0.95];
+const warningShare = 0.8;
+const badShare = 0.95;
 
 /** If a part has at least this share of its parent, the part is named instead. */
 const nearlyAll = 0.9;
@@ -113,8 +114,8 @@ const few = 0.1;
 const smallest = 0.02;
 
 /**
- * Returns the prefix or key to name first: below the prefix that has nearly all keys, such as `/registry/`, the largest part, and in
- * it whatever has most of that. Undefined if all parts are small.
+ * Returns the prefix or key to name first: below the prefix that has nearly all keys, such as `/registry/`, the largest
+ * part, and in it whatever has most of that. Undefined if all parts are small.
  */
 function mainArea(root: Area): Area | undefined {
   const largestIn = (area: Area) => area.parts[0];

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { RankedKey } from '../../../core/inspection/space/largestKeys';
 import type { SpaceCause, SpaceReport } from '../../../core/inspection/space/measureSpace';
 import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
@@ -50,16 +51,16 @@ export function spaceView(analysis: SpaceAnalysis): ReportView<SpaceButton> {
     sections:
       root.keys === 0
         ? []
-        : [
+        : presentItems([
             {
               title: l10n.t('What Takes the Space'),
               treemap: {
-                measures: [
+                measures: presentItems([
                   { name: l10n.t('Size'), unit: 'bytes' },
                   { name: l10n.t('Writes'), unit: 'count' },
                   { name: l10n.t('Keys'), unit: 'count' },
-                  ...(root.past > 0 ? [{ name: l10n.t('Older Revisions'), unit: 'bytes' } as const] : []),
-                ],
+                  root.past > 0 && ({ name: l10n.t('Older Revisions'), unit: 'bytes' } as const),
+                ]),
                 root: areaView(root, analysis.registries && new Set(analysis.registries), {
                   name: l10n.t('All Keys'),
                   grown: grownPrefixes(analysis),
@@ -70,20 +71,16 @@ export function spaceView(analysis: SpaceAnalysis): ReportView<SpaceButton> {
             causeSection(report),
             prefixSection(report),
             { title: l10n.t('Largest Keys'), table: rankingTable(report.largest) },
-            ...(report.mostWritten.length > 0
-              ? [
-                  {
-                    title: l10n.t('Most Frequently Written Keys'),
-                    text: [
-                      l10n.t(
-                        'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
-                      ),
-                    ],
-                    table: rankingTable(report.mostWritten),
-                  },
-                ]
-              : []),
-          ],
+            report.mostWritten.length > 0 && {
+              title: l10n.t('Most Frequently Written Keys'),
+              text: [
+                l10n.t(
+                  'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
+                ),
+              ],
+              table: rankingTable(report.mostWritten),
+            },
+          ]),
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
       { id: 'compare', label: l10n.t('Compare With…') },
@@ -120,10 +117,10 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, grown }: AreaC
     ...(isPrefix &&
       parts.length > 0 && {
         // Without a menu: there is no prefix that has only these keys.
-        parts: [
+        parts: presentItems([
           ...views,
-          ...(rest.keys + rest.past > 0 ? [{ name: others, values: valuesOf(rest), isRest: true }] : []),
-        ],
+          rest.keys + rest.past > 0 && { name: others, values: valuesOf(rest), isRest: true },
+        ]),
       }),
   };
 }

@@ -47,7 +47,10 @@ export interface CompareSourcesOptions extends CallOptions {
 }
 
 export interface FoundDifference extends ListedDifference {
-  /** True for a restored Kubernetes object that is the same except for its new uids. Reports count it, but not as a change. */
+  /**
+   * True for a restored Kubernetes object that is the same except for its new uids. Reports count it, but not as a
+   * change.
+   */
   readonly isRestored?: boolean;
 }
 
@@ -58,7 +61,10 @@ export interface SourceDifferences {
   readonly differences: AsyncIterable<FoundDifference>;
 }
 
-/** The numbers of changed keys whose values are read together, and of all differences that wait for them to keep their order. */
+/**
+ * The numbers of changed keys whose values are read together, and of all differences that wait for them to keep their
+ * order.
+ */
 const maxChanged = 64;
 const maxWaiting = 1024;
 
@@ -83,8 +89,8 @@ export async function compareSources(
 }
 
 /**
- * Returns the parts of a prefix that the users of both sources can read; undefined if that is all of it. What one of them cannot read would
- * look deleted.
+ * Returns the parts of a prefix that the users of both sources can read; undefined if that is all of it. What one of
+ * them cannot read would look deleted.
  * @throws EtcdscopeError `auth.permissionDenied` if there are none.
  */
 export async function readableOnBoth(
@@ -148,8 +154,8 @@ async function* findDifferences(sides: ReadSides, options: CompareSourcesOptions
 }
 
 /**
- * Returns a test for the differences that only exist because the older side is an incomplete file. A key that is older than that file
- * existed at its time, although the file lacks it.
+ * Returns a test for the differences that only exist because the older side is an incomplete file. A key that is older
+ * than that file existed at its time, although the file lacks it.
  */
 async function omissionTest(
   left: Source,
@@ -157,12 +163,14 @@ async function omissionTest(
   { leftRevision, rightRevision }: Pick<ListedDifference, 'leftRevision' | 'rightRevision'>,
 ): Promise<(difference: KeyDifference) => boolean> {
   const isLeftOlder = leftRevision <= rightRevision;
-  const [older, revision] = isLeftOlder ? [left, leftRevision] : [right, rightRevision];
+  const older = isLeftOlder ? left : right;
+  const revision = isLeftOlder ? leftRevision : rightRevision;
   if (!isIncompleteAt(older.wholeReader, revision) || !(await areSameClusters(left, right))) {
     return () => false;
   }
   return difference => {
-    const [inOlder, inNewer] = isLeftOlder ? [difference.left, difference.right] : [difference.right, difference.left];
+    const inOlder = isLeftOlder ? difference.left : difference.right;
+    const inNewer = isLeftOlder ? difference.right : difference.left;
     return inOlder === undefined && inNewer !== undefined && BigInt(inNewer.createRevision) <= revision;
   };
 }

@@ -27,7 +27,10 @@ export interface ComparisonRequest {
   readonly right: ComparedConnection;
   /** Empty for the whole keyspace. */
   readonly prefix: Uint8Array;
-  /** The prefix on the left side, if it is a different one. Its keys are compared with those of the same name after the prefix. */
+  /**
+   * The prefix on the left side, if it is a different one. Its keys are compared with those of the same name after the
+   * prefix.
+   */
   readonly leftPrefix?: Uint8Array;
   /** Compares only these parts of the prefix. */
   readonly parts?: readonly ComparedPart[];
@@ -57,8 +60,8 @@ export function hasTwoPrefixes({ prefix, leftPrefix }: Sides): boolean {
 }
 
 /**
- * Returns true if a key of the right side is only there because one prefix contains the other: of `/shop/` and `/shop/staging/` in one
- * cluster, the keys of the second are no differences of the first.
+ * Returns true if a key of the right side is only there because one prefix contains the other: of `/shop/` and
+ * `/shop/staging/` in one cluster, the keys of the second are no differences of the first.
  */
 function isOfOtherSide(key: Uint8Array, request: Sides): boolean {
   const { left, right, prefix, leftPrefix } = request;

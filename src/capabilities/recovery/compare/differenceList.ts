@@ -16,7 +16,10 @@ export interface ListedDifference extends KeyDifference {
   readonly isRemnant?: boolean;
   /** True if the key has existed again since, and its later value is compacted. */
   readonly isSuperseded?: boolean | undefined;
-  /** True if a file has its deletion, and the cluster has compacted writes after that file. The key can have existed again then. */
+  /**
+   * True if a file has its deletion, and the cluster has compacted writes after that file. The key can have existed
+   * again then.
+   */
   readonly isBeforeGap?: boolean;
   /** Who has deleted it, according to an audit log. */
   user?: FoundUser | undefined;
@@ -40,7 +43,8 @@ export async function listDifferences(
   onDifference?: (difference: ListedDifference) => void,
 ): Promise<DifferenceList> {
   const listed: ListedDifference[] = [];
-  let [unlisted, restored] = [0, 0];
+  let unlisted = 0;
+  let restored = 0;
   for await (const difference of found) {
     if (difference.isRestored) {
       restored++;

@@ -58,7 +58,11 @@ export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView<
   if (rows.length > 0) {
     sections.push(tableSection(result, medium));
   }
-  sections.push(...(medium === 'tab' ? buttonSections(result) : commandSections(result)));
+  if (medium === 'tab') {
+    sections.push(...buttonSections(result));
+  } else {
+    sections.push(...commandSections(result));
+  }
   sections.push({ title: l10n.t('Sources'), isFolded: true, items: search.sources.map(describeSource) });
   if (copy) {
     sections.push(copySection(copy, medium));

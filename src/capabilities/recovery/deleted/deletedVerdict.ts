@@ -37,7 +37,9 @@ export function describeSelection({ prefix, opened, filter }: DeletedSelection):
   return shortened([keyText(prefix), opened?.name, filter?.text].filter(Boolean).join(' · '));
 }
 
-/** Returns why a source may not be of this cluster; empty if it is. Only the user can know which file is the right one. */
+/**
+ * Returns why a source may not be of this cluster; empty if it is. Only the user can know which file is the right one.
+ */
 export function describeDoubt({ relation, hasDiverged }: SearchedSource): string {
   return {
     same: hasDiverged

@@ -44,8 +44,9 @@ export interface DeletionGroup {
 export const maxReadBytes = 64 * 1024 * 1024;
 
 /**
- * Reads every state that restoring the keys can need, alone or with their namespace, and returns the keys with their links. With the reader
- * of `HeldStates`, these states outlast a compaction. The newest deletions are read first, and those that expire by design last.
+ * Reads every state that restoring the keys can need, alone or with their namespace, and returns the keys with their
+ * links. With the reader of `HeldStates`, these states outlast a compaction. The newest deletions are read first, and
+ * those that expire by design last.
  * @throws what the reader throws; `cancelled`.
  */
 export async function readLinks(
@@ -84,9 +85,11 @@ export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: Et
   const byKey = new Map(keys.map(each => [keyText(each.key), each]));
   const byUid = new Map(keys.map(each => [each.links?.uid, each]));
   const parentOf = ({ key, links, isAfterEnd, leftRevision, intactAt = leftRevision }: LinkedDeletion) => {
-    // A Secret that was revoked an hour earlier must not return with its namespace, even if a finalizer has kept it until then.
+    // A Secret that was revoked an hour earlier must not return with its namespace, even if a finalizer has kept it
+    // until then.
     const isBefore = (parent?: LinkedDeletion) => parent && !parent.recreatedBy && (parent.intactAt ?? 0n) <= intactAt;
-    // Without a mark, it was deleted directly in etcd, in any order. But a deletion after the end of a file is later than all in it.
+    // Without a mark, it was deleted directly in etcd, in any order. But a deletion after the end of a file is later
+    // than all in it.
     const isUnmarked = (parent?: LinkedDeletion) =>
       parent && !parent.recreatedBy && parent.intactAt === parent.leftRevision && (isAfterEnd || !parent.isAfterEnd);
     const place = placeOfStoredKey(key, etcdPrefixes);
@@ -144,7 +147,8 @@ export function groupOf(
 /** Returns a text such as "Namespace billing, 12 objects". */
 export function groupText({ cause, keys }: DeletionGroup, etcdPrefixes: EtcdPrefixes): string {
   if (!cause) {
-    const [first = emptyBytes, last = emptyBytes] = [keys[0]?.key, keys.at(-1)?.key];
+    const first = keys[0]?.key ?? emptyBytes;
+    const last = keys.at(-1)?.key ?? emptyBytes;
     const shared = first.findIndex((byte, index) => byte !== last[index]);
     return `${shownKey(shared < 0 ? first : first.subarray(0, shared))}*, ${keysText(keys.length)}`;
   }

@@ -49,7 +49,10 @@ export interface DeletedInSource {
   readonly searched: SearchedHistory;
   /** True if not all keys are searched, because the user cannot read them. */
   readonly isLimited: boolean;
-  /** Reads while it is iterated: first the history, then the unused pages of a snapshot, then what was deleted after a file ends. */
+  /**
+   * Reads while it is iterated: first the history, then the unused pages of a snapshot, then what was deleted after a
+   * file ends.
+   */
   readonly keys: AsyncIterable<FoundDeletion>;
 }
 

@@ -52,7 +52,9 @@ export interface LocateOptions extends AuditContext {
   readonly isWanted?: (key: Uint8Array) => boolean;
   /** Holds the values of a cluster. */
   readonly held?: HeldStates | undefined;
-  /** What an earlier search of this source has found. A compaction has removed it from the history, but not from `held`. */
+  /**
+   * What an earlier search of this source has found. A compaction has removed it from the history, but not from `held`.
+   */
   readonly earlier?: readonly LinkedDeletion[] | undefined;
 }
 

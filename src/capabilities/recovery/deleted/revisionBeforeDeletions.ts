@@ -14,8 +14,8 @@ import type { Source } from '../../source';
 const maxObjects = 1000;
 
 /**
- * Returns the last revision before the first of some keys was deleted. For Kubernetes, that is before the object, its namespace or its definition was
- * marked for deletion: a cluster that is restored with the mark deletes them again.
+ * Returns the last revision before the first of some keys was deleted. For Kubernetes, that is before the object, its
+ * namespace or its definition was marked for deletion: a cluster that is restored with the mark deletes them again.
  * @returns undefined without keys, or if the mark is older than the history.
  * @throws EtcdscopeError what the source throws.
  */

@@ -20,7 +20,10 @@ export interface DeletedSearch {
   readonly takenAt: number;
   /** Whether the values that a cluster has lost are held in memory; absent if nobody holds them. */
   readonly heldValues?: 'all' | 'some' | undefined;
-  /** The times of deletions, by connection and revision. Each is read once: a compaction removes the Leases that show it. */
+  /**
+   * The times of deletions, by connection and revision. Each is read once: a compaction removes the Leases that show
+   * it.
+   */
   readonly times: Map<string, TimeSpan | undefined>;
 }
 

@@ -160,7 +160,10 @@ export function isOfCluster({ relation, hasDiverged }: SearchedSource): boolean 
   return relation === 'same' && !hasDiverged;
 }
 
-/** Returns the groups of all sources, the newest first, without those that add nothing to the others. Doubtful sources come last. */
+/**
+ * Returns the groups of all sources, the newest first, without those that add nothing to the others. Doubtful sources
+ * come last.
+ */
 export function deletedRows(
   sources: readonly SearchedSource[],
   includes: (key: Uint8Array) => boolean,
@@ -217,7 +220,9 @@ export interface ExistingKeys {
 
 const maxExisting = 100;
 
-/** Returns the existing keys that match a text for `keyQuery`, without Events and the like; undefined if there are none. */
+/**
+ * Returns the existing keys that match a text for `keyQuery`, without Events and the like; undefined if there are none.
+ */
 async function findExisting(
   reader: KeyspaceReader,
   text: string,

@@ -5,8 +5,8 @@ import { timeAt } from '../../../core/kubernetes/json';
 import type { FileSource } from '../../source';
 
 /**
- * The request to delete an object. Kubernetes marks a namespace first, and removes its key only after everything in it, which can be
- * minutes later.
+ * The request to delete an object. Kubernetes marks a namespace first, and removes its key only after everything in it,
+ * which can be minutes later.
  */
 export interface DeletionRequest {
   readonly key: Uint8Array;

@@ -1,4 +1,5 @@
 import { bytesFromText } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { throwUnless } from '../../../core/base/errors';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import type { KeyRevision } from '../../../core/keyspace/history/liveHistory';
@@ -32,8 +33,9 @@ const minPause = 30 * 60_000;
 const pauseFactor = 20;
 
 /**
- * Finds times of revisions, in ascending order: the holder of a Kubernetes Lease writes the time with each renewal, every few seconds.
- * Without Leases, the files of a log show when each of them was finished. Returns an empty list if neither is there.
+ * Finds times of revisions, in ascending order: the holder of a Kubernetes Lease writes the time with each renewal,
+ * every few seconds. Without Leases, the files of a log show when each of them was finished. Returns an empty list if
+ * neither is there.
  */
 export async function readKnownTimes(
   file: SnapshotStore | WriteAheadLog,
@@ -42,9 +44,11 @@ export async function readKnownTimes(
   const renewals = await readRenewals(file, options);
   const times = 'report' in file ? file.report.times : [];
   const ofFiles = ascending(times.map(({ revision, time }) => ({ revision, time: time.getTime() })));
-  const [first, last, lastRenewal] = [ofFiles[0], ofFiles.at(-1), renewals.at(-1)];
+  const first = ofFiles[0];
+  const last = ofFiles.at(-1);
+  const lastRenewal = renewals.at(-1);
   if (lastRenewal && renewals.length > 1) {
-    return ascending([...renewals, ...(last && last.time - lastRenewal.time < maxSilence ? [last] : [])]);
+    return ascending(presentItems([...renewals, last && last.time - lastRenewal.time < maxSilence && last]));
   }
   return first && last && last.time - first.time >= minFileSpan ? ofFiles : [];
 }
@@ -61,7 +65,8 @@ async function readRenewals(file: SnapshotStore | WriteAheadLog, options: CallOp
     for (const lease of (await file.range(range, options)).keyValues) {
       const history = (await file.history(lease.key, options)).filter(({ type }) => type === 'put');
       if (spanOf(history) > spanOf(revisions)) {
-        [key, revisions] = [lease.key, history];
+        key = lease.key;
+        revisions = history;
       }
     }
   }
@@ -82,7 +87,9 @@ async function readRenewals(file: SnapshotStore | WriteAheadLog, options: CallOp
   const points: Renewal[] = [];
   for (let at = 0; at < revisions.length; at += step) {
     const renewal = await read(Math.floor(at));
-    points.push(...(renewal ? [renewal] : []));
+    if (renewal) {
+      points.push(renewal);
+    }
   }
   return withPauseEnds(ascending(points), read);
 }
@@ -102,7 +109,8 @@ async function withPauseEnds(
   const usual = rates.toSorted((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0;
   const renewals: Renewal[] = points.slice(0, 1);
   for (const next of points.slice(1)) {
-    let [from, to] = [renewals.at(-1) as Renewal, next];
+    let from = renewals.at(-1) as Renewal;
+    let to = next;
     if (to.time - from.time >= minPause && rate(from, to) < usual / pauseFactor) {
       while (to.at - from.at > 1) {
         const middle = await read(Math.floor((from.at + to.at) / 2));
@@ -121,7 +129,10 @@ function spanOf(revisions: readonly KeyRevision[]): bigint {
   return (revisions.at(-1)?.modRevision ?? 0n) - (revisions[0]?.modRevision ?? 0n);
 }
 
-/** Leaves out the points that contradict an earlier one, such as the first renewals of a new holder whose clock is behind. */
+/**
+ * Leaves out the points that contradict an earlier one, such as the first renewals of a new holder whose clock is
+ * behind.
+ */
 function ascending<Point extends KnownTime>(points: readonly Point[]): readonly Point[] {
   const kept: Point[] = [];
   for (const point of points) {

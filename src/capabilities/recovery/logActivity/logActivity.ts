@@ -36,7 +36,8 @@ export async function readLogActivity(
   file: SnapshotStore | WriteAheadLog,
   { delimiters, ...options }: CallOptions & { readonly delimiters: Delimiters },
 ): Promise<LogActivity> {
-  const [from, to] = [file.compactRevision > 0n ? file.compactRevision : 1n, file.revision];
+  const from = file.compactRevision > 0n ? file.compactRevision : 1n;
+  const to = file.revision;
   const times = await readKnownTimes(file, options);
   // Of those from before the file begins, only the last one is of use.
   const lastBefore = times.findLastIndex(({ revision }) => revision < from);

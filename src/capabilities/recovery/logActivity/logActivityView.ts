@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
-import { groupBy } from '../../../core/base/collections';
+import { groupBy, presentItems } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellWord';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -53,7 +53,10 @@ export function deletedNamespaces(lost: readonly LostKey[]): readonly LostKey[] 
   return lost.filter(({ isNamespace }) => isNamespace).sort((a, b) => sizeOf(b) - sizeOf(a));
 }
 
-/** Returns the last revision before any of some keys was deleted at which no such request was pending: Kubernetes would complete it. */
+/**
+ * Returns the last revision before any of some keys was deleted at which no such request was pending: Kubernetes would
+ * complete it.
+ */
 function revisionBefore(keys: readonly LostKey[], requests: readonly DeletionRequest[] = []): bigint {
   const first = keys.reduce((least, { revision }) => (revision < least ? revision : least), keys[0]?.revision ?? 1n);
   return requests
@@ -140,31 +143,31 @@ export function logActivityView(content: LogActivityContent): ReportView {
   const who = requested.length > 0 ? [l10n.t('Only the audit log of the API server records by whom.')] : [];
   const verdict = decideVerdict(content);
   const notice = [content.unconfirmed?.text, content.estimates].filter(Boolean).join(' ');
-  const omitted = [
-    ...(expired > 0
-      ? [l10n.t('Deleted Events, leases and other keys that expire: {count}.', { count: numberText(expired) })]
-      : []),
+  const omitted = presentItems([
+    expired > 0 &&
+      l10n.t('Deleted Events, leases and other keys that expire: {count}.', { count: numberText(expired) }),
     ...content.limits,
-  ];
+  ]);
   const [from = '', to = ''] = [content.timeline.from, content.timeline.to].map(each =>
     revisionText(each, hasEstimates),
   );
-  const [oldest, newest] = [known[0], known.at(-1)];
+  const oldest = known[0];
+  const newest = known.at(-1);
   return {
     title: l10n.t('Deleted'),
-    facts: [
+    facts: presentItems([
       content.name,
-      ...(oldest && newest && oldest !== newest ? [utcSpanText({ from: oldest.time, to: newest.time })] : []),
+      oldest && newest && oldest !== newest && utcSpanText({ from: oldest.time, to: newest.time }),
       l10n.t('revisions {from} to {to}', { from, to }),
-    ],
+    ]),
     ...(notice && { notice: [notice] }),
     verdict: { ...verdict, detail: [...requested, ...who, verdict.detail].join(' ') },
-    sections: [
-      ...(rows.length > 0 ? [deleted] : []),
-      ...(commands.length > 0 ? [{ title: l10n.t('To Restore a Namespace'), text: [advice], commands }] : []),
+    sections: presentItems([
+      rows.length > 0 && deleted,
+      commands.length > 0 && { title: l10n.t('To Restore a Namespace'), text: [advice], commands },
       ...beforeThisSections({}, content.files ?? [], content.files ? moments : []),
-      ...(omitted.length > 0 ? [{ title: l10n.t('What Is Not Shown'), items: omitted.map(prose) }] : []),
-    ],
+      omitted.length > 0 && { title: l10n.t('What Is Not Shown'), items: omitted.map(prose) },
+    ]),
     actions: [],
   };
 }
@@ -211,8 +214,10 @@ function decideVerdict({
 
 /** Returns the known times around some deletions, which are in the order of their revisions. */
 function timeOf(keys: readonly LostKey[], known: LogActivity['known']): TimeSpan | undefined {
-  const [first = 1n, last = 1n] = [keys[0]?.revision, keys.at(-1)?.revision];
-  const [from, to] = [known.findLast(each => each.revision < first), known.find(each => each.revision >= last)];
+  const first = keys[0]?.revision ?? 1n;
+  const last = keys.at(-1)?.revision ?? 1n;
+  const from = known.findLast(each => each.revision < first);
+  const to = known.find(each => each.revision >= last);
   return from && to && { from: from.time, to: to.time };
 }
 

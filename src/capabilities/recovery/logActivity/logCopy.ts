@@ -13,8 +13,8 @@ export interface LogCopy {
   /** Packs the log on the node, and writes the archive to this machine. */
   readonly command: string;
   /**
-   * Milliseconds that the log reaches back at the average rate of writes. Absent if the members do not report it, or have not filled a
-   * log since they started: a few minutes say nothing about the hours before.
+   * Milliseconds that the log reaches back at the average rate of writes. Absent if the members do not report it, or
+   * have not filled a log since they started: a few minutes say nothing about the hours before.
    */
   readonly reach?: number;
 }
@@ -45,8 +45,8 @@ export async function describeLogCopy(store: EtcdReader, options: CallOptions = 
 }
 
 /**
- * The images of etcd have no `tar`, so the command runs on the host. `tar` ends with code 1 if etcd writes in the meantime, which does no
- * harm.
+ * The images of etcd have no `tar`, so the command runs on the host. `tar` ends with code 1 if etcd writes in the
+ * meantime, which does no harm.
  */
 export function copyCommand(
   distribution: DistributionId | undefined,
@@ -57,7 +57,8 @@ export function copyCommand(
   const node = layout?.memberSuffix ? member?.replace(layout.memberSuffix, '') : member;
   const directory = layout?.dataDirectory ?? 'DATA_DIRECTORY';
   const pack = (excluded: string) => `tar -C ${directory} -cz --exclude=${excluded} member/snap member/wal`;
-  // Anything else could be an option of ssh. The names of members are free text, and `default` is that of a member without one.
+  // Anything else could be an option of ssh. The names of members are free text, and `default` is that of a member
+  // without one.
   const target = node !== undefined && node !== 'default' && /^[a-z0-9][a-z0-9.-]*$/i.test(node) ? node : 'NODE';
   if (host === undefined && layout?.reachNode) {
     // No shell on the node removes the quotes that cmd passes on.

@@ -7,8 +7,8 @@ import { describeLeftOut } from '../../leftOutParts';
 import type { FileSource } from '../../source';
 
 /**
- * Says which writes at the end of a log are missing: those of which it does not say whether they were committed. Somebody may be searching
- * for exactly these.
+ * Says which writes at the end of a log are missing: those of which it does not say whether they were committed.
+ * Somebody may be searching for exactly these.
  */
 export function unconfirmedText({ report: { unconfirmed } }: WriteAheadLog): string | undefined {
   if (!unconfirmed) {

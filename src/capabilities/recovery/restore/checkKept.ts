@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -21,7 +22,10 @@ import { valueCodec } from '../../encryption/atRest/connectionCodec';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import { verdictText } from './restoreCheckTexts';
 
-/** Milliseconds after which an object counts as kept. The garbage collector needs a second or two, and some controllers half a minute. */
+/**
+ * Milliseconds after which an object counts as kept. The garbage collector needs a second or two, and some controllers
+ * half a minute.
+ */
 export const settlingTime = 60_000;
 
 /** The number of plugin calls that one check can make to decrypt objects. */
@@ -83,22 +87,20 @@ export function keptVerdict(
   const { kept, findings, reason } = check;
   const checked = kept.length + findings.length;
   const unchecked = l10n.t('It is unknown whether Kubernetes has kept {0}.', keysText(restored.length - checked));
-  const sentences = [
-    ...(findings.length > 0 || (checked > 0 && !reason)
-      ? [verdictText(check, durationText(Date.now() - writtenAt))]
-      : []),
+  const sentences = presentItems([
+    (findings.length > 0 || (checked > 0 && !reason)) && verdictText(check, durationText(Date.now() - writtenAt)),
     ...(reason ? [unchecked, errorSentence(reason, connections)] : []),
-    ...(kept.length > 0 && omitted > 0
-      ? [l10n.t('Not checked, because they need not stay (such as Endpoints): {0}.', keysText(omitted))]
-      : []),
-  ];
+    kept.length > 0 &&
+      omitted > 0 &&
+      l10n.t('Not checked, because they need not stay (such as Endpoints): {0}.', keysText(omitted)),
+  ]);
   const isFine = !reason && findings.every(({ cause }) => cause === 'finishedJob');
   return { level: isFine ? 'good' : 'warning', sentence: sentences.join(' ') };
 }
 
 /**
- * Waits, and checks once. Returns undefined if no Kubernetes objects were written. Never rejects for a failure of the cluster, because the
- * keys are written by then.
+ * Waits, and checks once. Returns undefined if no Kubernetes objects were written. Never rejects for a failure of the
+ * cluster, because the keys are written by then.
  * @param delay In milliseconds; 0 for no check.
  */
 export async function checkAfterRestoring(
@@ -113,7 +115,8 @@ export async function checkAfterRestoring(
     return undefined;
   }
   const advice = l10n.t('Check in a minute whether Kubernetes has kept what was restored.');
-  // This waits even if no API server is seen: one with `--endpoint-reconciler-type=none` renews no key in `masterleases`.
+  // This waits even if no API server is seen: one with `--endpoint-reconciler-type=none` renews no key in
+  // `masterleases`.
   const hasWaited = delay > 0 && (await sleep(delay, true, { signal }).catch(() => false));
   if (!hasWaited) {
     return { level: 'good', sentence: advice };

@@ -21,8 +21,8 @@ import { sidesOf } from './restoreSource';
 const maxOwnerLevels = 8;
 
 /**
- * Returns a deleted CustomResourceDefinition with what its deletion has taken along: its objects, and what these owned. Nothing that exists
- * is among them. Undefined for any other key, and for a definition that had no objects.
+ * Returns a deleted CustomResourceDefinition with what its deletion has taken along: its objects, and what these owned.
+ * Nothing that exists is among them. Undefined for any other key, and for a definition that had no objects.
  * @throws EtcdscopeError what the sources throw; `cancelled`.
  */
 export async function definitionContent(

@@ -30,11 +30,12 @@ import { keyWrite } from '../../values/putCapability';
 import type { FormerState } from './keyRestoration';
 import { corruptionLines, isFromOtherCluster, sidesOf } from './restoreSource';
 
-const [maxOffered, maxCompared] = [5, 200];
+const maxOffered = 5;
+const maxCompared = 200;
 
 /**
- * Returns the refusal that lists the last edits of a key, each with the option that restores the value before it. Undefined if it has none.
- * The last edit is not simply taken back, because repeating that restore would bring it back.
+ * Returns the refusal that lists the last edits of a key, each with the option that restores the value before it.
+ * Undefined if it has none. The last edit is not simply taken back, because repeating that restore would bring it back.
  */
 export async function revisionChoice(
   source: Source,
@@ -69,8 +70,10 @@ export async function revisionChoice(
 }
 
 /**
- * Returns the write that gives one field of an object its former value, or removes it if it had none. It is checked like any other edit.
- * @param field As reports print it: `spec.containers[web].image`. Its end is enough if only one field that differs has it.
+ * Returns the write that gives one field of an object its former value, or removes it if it had none. It is checked
+ * like any other edit.
+ * @param field As reports print it: `spec.containers[web].image`. Its end is enough if only one field that differs has
+ * it.
  */
 export async function fieldRestoration(
   cluster: ChangedCluster,
@@ -96,7 +99,8 @@ export async function fieldRestoration(
   const [only, other] = fields.filter(({ path }) => path.endsWith(`.${field}`) && !path.startsWith('status.'));
   const isPath = [before, now].some(object => Object.hasOwn(object, field.split(/[.[]/)[0] ?? ''));
   const whole = only && !other && omitted === 0 && !isPath ? only.path : field;
-  const [formerPath, path] = [pathIn(before, whole), pathIn(now, whole)];
+  const formerPath = pathIn(before, whole);
+  const path = pathIn(now, whole);
   const value = formerPath && fieldAt(before, formerPath);
   // A position in a list can be a different container by now.
   const nameIn = (object: JsonObject, at: FieldPath) =>

@@ -66,7 +66,10 @@ export interface KeyRestorationOptions extends GateOptions {
   readonly valueLine?: (value: Uint8Array) => string | Promise<string>;
 }
 
-/** Returns the restoration of one key. Its `apply` throws `key.conflict` if more than a status has changed since `current`. */
+/**
+ * Returns the restoration of one key. Its `apply` throws `key.conflict` if more than a status has changed since
+ * `current`.
+ */
 export async function keyRestoration(
   cluster: ChangedCluster,
   source: Source,

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isHeldByOther } from '../../../core/keyspace/locks';
@@ -19,13 +20,20 @@ export interface KeyRestorePlan {
   readonly changed: readonly ListedDifference[];
   /** They exist only on the right side, and stay. */
   readonly created: readonly ListedDifference[];
-  /** They had a lease that no longer exists, such as the address of a service that has stopped. It cannot be restored. */
+  /**
+   * They had a lease that no longer exists, such as the address of a service that has stopped. It cannot be restored.
+   */
   readonly expired: readonly ListedDifference[];
-  /** They now have a different lease, so a running process has written them: for example, the new leader of an election. */
+  /**
+   * They now have a different lease, so a running process has written them: for example, the new leader of an election.
+   */
   readonly held: readonly ListedDifference[];
   /** Only their names are known: their values are older than the write-ahead log. */
   readonly unavailable: readonly ListedDifference[];
-  /** The API servers write them all the time. An old value would take a running node for dead, or assign an address twice. */
+  /**
+   * The API servers write them all the time. An old value would take a running node for dead, or assign an address
+   * twice.
+   */
   readonly internal: readonly ListedDifference[];
   /** Controllers of Kubernetes create them again, such as the Pods of a Deployment. */
   readonly recreated: readonly ListedDifference[];
@@ -138,10 +146,10 @@ export function leftOutTexts(plan: KeyRestorePlan): readonly string[] {
 
 /** Returns the sentences about keys that are omitted not on purpose, but because their values are gone. */
 export function lostTexts(plan: KeyRestorePlan): readonly string[] {
-  return [
-    ...(plan.unavailable.length > 0 ? [unavailableText(plan)] : []),
-    ...(plan.compacted.length > 0 ? [compactedText(plan)] : []),
-  ];
+  return presentItems([
+    plan.unavailable.length > 0 && unavailableText(plan),
+    plan.compacted.length > 0 && compactedText(plan),
+  ]);
 }
 
 function unavailableText({ unavailable }: KeyRestorePlan): string {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { EtcdReader } from '../../../core/etcd';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -58,7 +59,9 @@ export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix'>, Pick<Ga
   readonly differences: readonly ListedDifference[];
   /** What the comparison could not include. */
   readonly notes: Lines;
-  /** The uids that an interrupted restoration has written. The key of an owner cannot always be derived from its kind. */
+  /**
+   * The uids that an interrupted restoration has written. The key of an owner cannot always be derived from its kind.
+   */
   readonly uids?: ReadonlyMap<string, string>;
   /** True to also restore keys that now have a different lease. */
   readonly overwriteLeased?: boolean | undefined;
@@ -88,7 +91,10 @@ interface Planned {
   readonly names: readonly string[];
 }
 
-/** Returns the restoration of many keys. Keys that only the cluster has stay, and a key that was written since the comparison is left alone. */
+/**
+ * Returns the restoration of many keys. Keys that only the cluster has stay, and a key that was written since the
+ * comparison is left alone.
+ */
 export async function keysRestoration(
   cluster: ChangedCluster,
   source: Source,
@@ -218,20 +224,19 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
   const conflicts = new Set(conflicting.map(keyText));
   const free = wanted.filter(({ key }) => !conflicts.has(keyText(key)));
   const count = numberText(wanted.length);
-  const [one, several] =
-    deleted.length === 0
-      ? [l10n.t('Overwrite 1 Key'), l10n.t('Overwrite {0} Keys', count)]
-      : [l10n.t('Restore 1 Key'), l10n.t('Restore {0} Keys', count)];
+  const one = deleted.length === 0 ? l10n.t('Overwrite 1 Key') : l10n.t('Restore 1 Key');
+  const several = deleted.length === 0 ? l10n.t('Overwrite {0} Keys', count) : l10n.t('Restore {0} Keys', count);
   return {
     ...restoring(wanted.length === 1 ? one : several, wanted),
-    alternatives: [
-      ...(free.length > 0 && free.length < wanted.length
-        ? [restoring(l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), free)]
-        : []),
-      ...(deleted.length > 0 && changed.length > 0 && !isOther
-        ? [restoring(l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), deleted)]
-        : []),
-    ],
+    alternatives: presentItems([
+      free.length > 0 &&
+        free.length < wanted.length &&
+        restoring(l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), free),
+      deleted.length > 0 &&
+        changed.length > 0 &&
+        !isOther &&
+        restoring(l10n.t('Restore Only Deleted Keys ({0})', numberText(deleted.length)), deleted),
+    ]),
   };
 }
 
@@ -334,8 +339,8 @@ async function restore(
 }
 
 /**
- * Returns the sentence that reports written keys. For Kubernetes objects it says "wrote" and not "restored", because a controller can still
- * delete them.
+ * Returns the sentence that reports written keys. For Kubernetes objects it says "wrote" and not "restored", because a
+ * controller can still delete them.
  */
 export function writtenText(
   applied: readonly AppliedChange[],
@@ -353,7 +358,10 @@ export function writtenText(
     : l10n.t('Wrote {0} of {1}.', ...counts);
 }
 
-/** Returns the differences that an interrupted restoration has left: keys that were not written, and objects without their owners. */
+/**
+ * Returns the differences that an interrupted restoration has left: keys that were not written, and objects without
+ * their owners.
+ */
 async function findRest(
   store: EtcdReader,
   differences: readonly ListedDifference[],

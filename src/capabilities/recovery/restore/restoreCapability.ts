@@ -174,8 +174,8 @@ async function findDifferences(
   const compared = isState
     ? await listComparison({ left: { ...left, source }, right: { ...right, source: cluster } }, request, context)
     : undefined;
-  // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a live key of that
-  // name.
+  // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a
+  // live key of that name.
   const findsDeletedKeys =
     !isState ||
     (revision === undefined &&

@@ -67,7 +67,10 @@ interface FindingGroup {
   readonly members: readonly RestoredFinding[];
 }
 
-/** Puts findings together that have the same problem for the same reason: the most serious problems first, then the most frequent reasons. */
+/**
+ * Puts findings together that have the same problem for the same reason: the most serious problems first, then the most
+ * frequent reasons.
+ */
 function groupsOf(findings: readonly RestoredFinding[]): readonly FindingGroup[] {
   const groups = [...groupBy(findings, ({ problem, cause = '' }) => `${problem} ${cause}`).values()].map(members => {
     const first = members[0] as RestoredFinding;

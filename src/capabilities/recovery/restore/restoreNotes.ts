@@ -22,7 +22,10 @@ export interface Restoration {
   readonly keepsLease?: boolean;
   /** True if the key was deleted after the end of the log or snapshot that has the value. */
   readonly isAfterEnd?: boolean;
-  /** `ownerless`: the garbage collector would delete the object again. `recreated`: its controller replaces it when it is missing. */
+  /**
+   * `ownerless`: the garbage collector would delete the object again. `recreated`: its controller replaces it when it
+   * is missing.
+   */
   readonly fate?: 'ownerless' | 'recreated' | undefined;
   /** The uids that are written, by the former ones. */
   readonly uids?: ReadonlyMap<string, string>;

@@ -11,7 +11,10 @@ import { nameCommand } from '../../../report/nameCommand';
 export interface RestoreObstacleTexts {
   /** For the question before a restoration, the most serious first. */
   readonly lines: readonly string[];
-  /** Keys that the user can leave out: others use their addresses, or Kubernetes would delete them again with their data. */
+  /**
+   * Keys that the user can leave out: others use their addresses, or Kubernetes would delete them again with their
+   * data.
+   */
   readonly conflicting: readonly Uint8Array[];
 }
 

@@ -32,8 +32,8 @@ export function sourceLine({ configuration, file }: Source, revision: bigint): s
 const maxLeases = 1000;
 
 /**
- * Returns the leases of the source that restored keys can have, because they still exist in the cluster. None if the source is not known to
- * be of the same cluster: there, the same id can be a different lease.
+ * Returns the leases of the source that restored keys can have, because they still exist in the cluster. None if the
+ * source is not known to be of the same cluster: there, the same id can be a different lease.
  * @throws {EtcdscopeError} whatever the store throws.
  */
 export async function existingLeases(
@@ -53,7 +53,9 @@ export async function existingLeases(
 
 /** Returns a warning for each reason why the values of a file can be wrong. Waits until its digest is checked. */
 export async function corruptionLines(source: Source): Promise<readonly string[]> {
-  await (source.kind === 'snapshot' && source.integrity.checked);
+  if (source.kind === 'snapshot') {
+    await source.integrity.checked;
+  }
   const lines: Partial<Record<SourceGap, string>> = {
     unreadablePages: l10n.t('⚠ The snapshot is corrupted: keys can be missing, outdated, or deleted long ago.'),
     corruptedLog: `⚠ ${gapSentence('corruptedLog')}`,
@@ -66,8 +68,8 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
 }
 
 /**
- * Adds the prefixes of a source to those of the cluster that gets its keys. That cluster can be new, or can have lost all keys of an API
- * server, and the plan must still omit Leases and the records of allocated addresses.
+ * Adds the prefixes of a source to those of the cluster that gets its keys. That cluster can be new, or can have lost
+ * all keys of an API server, and the plan must still omit Leases and the records of allocated addresses.
  */
 export async function adoptPrefixes(cluster: ChangedCluster, source: Source): Promise<void> {
   addEtcdPrefixes(cluster, await prefixesOfSources(source));

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../../core/base/collections';
 import { isPrerelease } from '../../../../core/health/checks/advisories';
 import { describeCorruptAlarm, describeOutvoted } from '../../../../report/memberStateText';
 import { nameText, numberText } from '../../../../report/messageText';
@@ -25,7 +26,8 @@ export function consistencyTexts() {
         'etcd found that its members store different data. The whole cluster refuses writes until the alarm is disarmed, and what a client reads depends on the member that answers.',
       ),
       advice: ({ measured }, cluster) => {
-        // Without `alarm disarm`: if a user pastes all commands at once, clients could write before anything is repaired.
+        // Without `alarm disarm`: if a user pastes all commands at once, clients could write before anything is
+        // repaired.
         const list = cluster.etcdctl(['alarm', 'list']);
         if (measured?.equalAt !== undefined) {
           return {
@@ -168,12 +170,12 @@ export function consistencyTexts() {
       },
       why: l10n.t('These releases can lose data or allow unauthorized access.'),
       advice: ({ measured }) => ({
-        text: [
+        text: presentItems([
           l10n.t(
             'Upgrade to the newest patch release of the same minor version, one member at a time. No migration is necessary.',
           ),
-          ...(measured ? [`${l10n.t('Source:')} ${listAge(measured.checkedOn, measured.age)}.`] : []),
-        ].join(' '),
+          measured && `${l10n.t('Source:')} ${listAge(measured.checkedOn, measured.age)}.`,
+        ]).join(' '),
       }),
       usualRemedies: [],
       alerts: {},
@@ -210,8 +212,8 @@ function adviseOnDifferentData(cluster: Cluster): Advice {
 }
 
 /**
- * Returns one snapshot command per member, with files named by member id. Until it is known which member has the correct data,
- * all snapshots are needed.
+ * Returns one snapshot command per member, with files named by member id. Until it is known which member has the
+ * correct data, all snapshots are needed.
  */
 function snapshotOfEach({ etcdctl, members }: Cluster): readonly string[] {
   return members.map(({ memberId, endpoint }) => etcdctl(['snapshot', 'save', `etcd-${memberId}.db`], endpoint));

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../../core/base/collections';
 import { usesPowerShell } from '../../../../core/base/localShell';
 import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { counted, undecodableText } from '../../../../report/foundObjects';
@@ -261,7 +262,7 @@ function blockedItems(
   describe = (cause: string) => l10n.t('waits for {0}', cause),
 ): readonly CheckItem[] {
   return objects.map(({ key, count, cause }) => {
-    const text = [...andMore(count - 1), ...(cause ? [describe(shortened(cause))] : [])].join(' · ');
+    const text = presentItems([...andMore(count - 1), cause ? describe(shortened(cause)) : undefined]).join(' · ');
     return { name: shortened(key), ...(text && { text }) };
   });
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../../core/base/collections';
 import type { Limit, Unit } from '../../../../core/health/checks/checkResult';
 import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
 import * as quantity from '../../../../report/quantityText';
@@ -34,11 +35,11 @@ export function limitText({ unit, bad, warning, critical }: Limit, allowance: st
     const limit = quantityText(value, unit);
     return bad === 'above' ? l10n.t('above {limit}', { limit }) : l10n.t('below {limit}', { limit });
   };
-  return [
-    ...(warning === undefined ? [] : [l10n.t('warning {limit}', { limit: side(warning) })]),
-    ...(critical === undefined ? [] : [l10n.t('critical {limit}', { limit: side(critical) })]),
-    ...(allowance === undefined ? [] : [l10n.t('ignored up to {allowance}', { allowance })]),
-  ].join(', ');
+  return presentItems([
+    warning !== undefined && l10n.t('warning {limit}', { limit: side(warning) }),
+    critical !== undefined && l10n.t('critical {limit}', { limit: side(critical) }),
+    allowance !== undefined && l10n.t('ignored up to {allowance}', { allowance }),
+  ]).join(', ');
 }
 
 /** Returns a share in percent. A partial share is never rounded to 0% or 100%. */

@@ -13,8 +13,8 @@ export function failing<Id extends CheckId>({ members = [] }: CheckOf<Id>): read
 }
 
 /**
- * Returns commands that show the health of the members as reported by etcd and, in case etcd does not respond, by the system that
- * runs it.
+ * Returns commands that show the health of the members as reported by etcd and, in case etcd does not respond, by the
+ * system that runs it.
  */
 export function inspectMembers({ etcdctl, addresses, hasKubernetes }: Cluster): readonly string[] {
   // Not `--cluster`, which needs a quorum to list the members.
@@ -28,7 +28,8 @@ export function inspectMembers({ etcdctl, addresses, hasKubernetes }: Cluster): 
  */
 export function inspectProcesses(hasKubernetes: boolean | undefined): readonly string[] {
   const show = (system: System) => writeCommands({ kind: 'showState', node: assumeSetup(system) }) ?? [];
-  const [pod, service] = [show('kubeadm'), show('systemd')];
+  const pod = show('kubeadm');
+  const service = show('systemd');
   if (hasKubernetes !== undefined) {
     return hasKubernetes ? pod : service;
   }
@@ -48,7 +49,10 @@ export function renewWithKubeadm(role: CertificateRole): readonly string[] {
 /** Defragments a database. */
 export const defragment = [patient, 'defrag'];
 
-/** Returns one defragmentation command per affected member, with the leader last, because a defragmentation blocks the member. */
+/**
+ * Returns one defragmentation command per affected member, with the leader last, because a defragmentation blocks the
+ * member.
+ */
 export function defragmentOneByOne(
   concerned: readonly Pick<MemberFinding, 'memberId' | 'endpoint'>[],
   { etcdctl, leader }: Cluster,

@@ -3,7 +3,8 @@ import { isProblem } from '../../../../core/health/checks/checkTools';
 import type { Cluster } from './checkText';
 
 /**
- * Returns the advice for a symptom of a slow cluster, from what the same health check has measured of disks and network.
+ * Returns the advice for a symptom of a slow cluster, from what the same health check has measured of disks and
+ * network.
  * @param unmeasured The advice if that is not enough.
  */
 export function slownessAdvice({ statusOf, hasQuorum, addresses }: Cluster, unmeasured: string): string {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../../core/base/bytes';
+import { presentItems } from '../../../../core/base/collections';
 import type { SpaceCauses, SpaceUse } from '../../../../core/health/checks/checkTools';
 import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { clearStatusCommand } from '../../../../core/kubernetes/kubectlCommands';
@@ -214,8 +215,8 @@ function spaceItems(largest: readonly SpaceUse[] = []): readonly CheckItem[] {
 }
 
 /**
- * Returns commands that compact to the revision that is current when they run. An older revision would keep everything that was
- * deleted since then. See etcd's documentation, "Maintenance: Space quota".
+ * Returns commands that compact to the revision that is current when they run. An older revision would keep everything
+ * that was deleted since then. See etcd's documentation, "Maintenance: Space quota".
  */
 function compact({ etcdctl, members, leader, asksForPassword, isForPowerShell }: Cluster): readonly string[] {
   const member = members.find(({ memberId }) => memberId === leader) ?? members[0];
@@ -230,13 +231,13 @@ function compact({ etcdctl, members, leader, asksForPassword, isForPowerShell }:
       ? [status, `${compaction} REVISION`]
       : [`$revision = (${status} | ConvertFrom-Json).Status.header.revision`, `${compaction} $revision`];
   }
-  const revision = [
+  const revision = presentItems([
     status,
     // etcdctl writes its password prompt to stdout, which is piped here. `tee` shows it to the user.
-    ...(asksForPassword ? ['tee /dev/stderr'] : []),
+    asksForPassword && 'tee /dev/stderr',
     `grep -o '"revision":[0-9]*'`,
     `grep -o '[0-9]*$'`,
-  ].join(' | ');
+  ]).join(' | ');
   return [`revision=$(${revision})`, `${compaction} "$revision"`];
 }
 
