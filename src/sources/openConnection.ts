@@ -153,7 +153,10 @@ function secretAskedBy(
   return hasCode(error, 'tls.badPassphrase') ? { kind: 'passphrase', wasRefused: hadPassphrase } : undefined;
 }
 
-/** The setting applies to every call. Connecting to a member has a shorter timeout, so that the next member is tried in time. */
+/**
+ * The setting applies to every call. Connecting to a member has a shorter timeout, so that the next member is tried in
+ * time.
+ */
 function chooseTimeouts(tools: OpeningTools): Timeouts {
   const call = tools.callTimeoutSeconds() * 1000;
   const connect = tools.dialTimeoutSeconds ? tools.dialTimeoutSeconds * 1000 : Math.min(call, maxMillisecondsToDial);

@@ -24,8 +24,8 @@ export { looksLikeLog, withPath };
 const maxAlwaysChecked = 32 * 1024 * 1024;
 
 /**
- * When the digest of a large snapshot is checked: `first` before the source is returned, `beside` while a capability reads it, or `never`.
- * The runner waits for `SnapshotIntegrity.checked`.
+ * When the digest of a large snapshot is checked: `first` before the source is returned, `beside` while a capability
+ * reads it, or `never`. The runner waits for `SnapshotIntegrity.checked`.
  */
 export type DigestTiming = 'first' | 'beside' | 'never';
 

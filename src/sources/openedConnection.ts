@@ -15,7 +15,10 @@ export interface OpenedConnection<Kind extends Source = Source> {
   close(): void;
 }
 
-/** Opens the source that a configuration describes, and may ask the user for secrets. Throws `cancelled` if the user declines. */
+/**
+ * Opens the source that a configuration describes, and may ask the user for secrets. Throws `cancelled` if the user
+ * declines.
+ */
 export type OpenConnection<Opened = OpenedConnection> = (
   configuration: ConnectionConfiguration,
   options: {
@@ -24,7 +27,9 @@ export type OpenConnection<Opened = OpenedConnection> = (
     readonly changed?: () => void;
     /** Returns false if no caller expects a question to the user. If opening requires one, it throws `cancelled`. */
     readonly mayAsk?: () => boolean;
-    /** What the last connection knew about the cluster. Opening throws `cluster.replaced` if it is a different cluster. */
+    /**
+     * What the last connection knew about the cluster. Opening throws `cluster.replaced` if it is a different cluster.
+     */
     readonly history?: HistoryMark | undefined;
     /** See `EtcdOptions.etcdPrefixes`. */
     readonly etcdPrefixes?: Set<string>;

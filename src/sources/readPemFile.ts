@@ -14,8 +14,8 @@ const maxPipeMilliseconds = 120_000;
 const pipeContents = new Map<string, Promise<Buffer>>();
 
 /**
- * Returns the content of a certificate or a key. On the command line, it can also come from `<(command)` or from `/dev/stdin`, which keeps
- * a key off the disk.
+ * Returns the content of a certificate or a key. On the command line, it can also come from `<(command)` or from
+ * `/dev/stdin`, which keeps a key off the disk.
  * @throws EtcdscopeError as {@link readTextFile}.
  */
 export function readPemFile(path: string): Promise<Buffer> {

@@ -1,4 +1,7 @@
-/** A member on this machine with the data of a snapshot. It listens only on sockets in a private folder, so no other user can reach it. */
+/**
+ * A member on this machine with the data of a snapshot. It listens only on sockets in a private folder, so no other
+ * user can reach it.
+ */
 
 import { type ChildProcess, execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -7,6 +10,7 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
 import { findProgram, foldersOnPath } from '../../core/base/findProgram';
 import { noteProcess } from '../../core/base/folderProcess';
@@ -20,7 +24,8 @@ import { maxSocketPath } from '../tunnels/programs';
 const run = promisify(execFile);
 
 /** etcd 3.4 requires the form `host:port`, and creates a socket with that name in its current folder. */
-const [clientSocket, peerSocket] = ['localhost:1', 'localhost:2'];
+const clientSocket = 'localhost:1';
+const peerSocket = 'localhost:2';
 /** Milliseconds for restoring, and again for starting. etcd reads the whole database for each. */
 export const maxMemberWait = 10 * 60_000;
 const retryMilliseconds = 100;
@@ -82,7 +87,8 @@ interface RestoreOptions {
 }
 
 /**
- * Restores a snapshot for a member. Returns undefined if the program fails. Its output is dropped, because it can quote the data.
+ * Restores a snapshot for a member. Returns undefined if the program fails. Its output is dropped, because it can quote
+ * the data.
  * @throws EtcdscopeError `snapshot.notUnpacked` if the disk is too small; `cancelled`.
  */
 export async function restorePrivateMember(
@@ -91,7 +97,9 @@ export async function restorePrivateMember(
   { folder, signal, onStart }: RestoreOptions,
 ): Promise<PrivateMember | undefined> {
   await requireSpace(folder, fileSize).catch(error => Promise.reject(unpackError(error, path)));
-  const [clientUrl, peerUrl, env] = [`unix://${clientSocket}`, `unix://${peerSocket}`, cleanEnvironment()];
+  const clientUrl = `unix://${clientSocket}`;
+  const peerUrl = `unix://${peerSocket}`;
+  const env = cleanEnvironment();
   const identity = [
     `--data-dir=${join(folder, 'data')}`,
     '--name=local',
@@ -99,7 +107,10 @@ export async function restorePrivateMember(
     `--initial-advertise-peer-urls=${peerUrl}`,
   ];
   // The copy of a database has no digest.
-  const file = [resolve(fullPath(path)), ...(databaseSize(fileSize) < fileSize ? [] : ['--skip-hash-check'])];
+  const file = presentItems([
+    resolve(fullPath(path)),
+    databaseSize(fileSize) < fileSize ? undefined : '--skip-hash-check',
+  ]);
   const restoring = run(restorer, ['snapshot', 'restore', ...file, ...identity], {
     cwd: folder,
     env,

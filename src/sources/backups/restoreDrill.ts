@@ -27,7 +27,8 @@ import {
 const retryMilliseconds = 200;
 
 /**
- * Restores a snapshot with the user's own etcd, and compares what that serves with the file. Leaves no process and no file behind.
+ * Restores a snapshot with the user's own etcd, and compares what that serves with the file. Leaves no process and no
+ * file behind.
  * @throws EtcdscopeError if this machine or the login is at fault; `cancelled`.
  */
 export async function runDrill(

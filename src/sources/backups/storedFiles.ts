@@ -54,9 +54,9 @@ async function listLocal(root: string, signal: AbortSignal): Promise<Listing> {
     // The job deletes old backups.
     const stats = await stat(location).catch(() => undefined);
     const name = isNamed ? basename(root) : relative(root, location).replaceAll(sep, '/');
-    found.push(
-      ...(stats ? [{ location, name, bytes: stats.size, modifiedAt: Math.round(stats.mtimeMs), isNamed }] : []),
-    );
+    if (stats) {
+      found.push({ location, name, bytes: stats.size, modifiedAt: Math.round(stats.mtimeMs), isNamed });
+    }
   }
   found.sort((a, b) => b.modifiedAt - a.modifiedAt);
   const newest = found.filter(file => !isListedIncrement(file)).slice(0, maxListed);
@@ -103,8 +103,8 @@ async function readHead(path: string): Promise<Uint8Array> {
 }
 
 /**
- * Prints the number of files, then the time, size, first bytes and name of the newest; or else an errno code. A name with a line break
- * could forge a row.
+ * Prints the number of files, then the time, size, first bytes and name of the newest; or else an errno code. A name
+ * with a line break could forge a row.
  */
 const listScript = String.raw`
 export LC_ALL=C
@@ -203,9 +203,10 @@ export async function readStoredFile(
 export type LocalFile = TemporaryFolder;
 
 /**
- * Returns a file of a host, or the standard input for `-`, as a copy that only this user can read. An incremental backup comes
- * with the parts before it. Any other path stays as it is.
- * @throws EtcdscopeError `file.unreadable`; `snapshot.notUnpacked` if it is too large for the limit or the disk; the errors of ssh.
+ * Returns a file of a host, or the standard input for `-`, as a copy that only this user can read. An incremental
+ * backup comes with the parts before it. Any other path stays as it is.
+ * @throws EtcdscopeError `file.unreadable`; `snapshot.notUnpacked` if it is too large for the limit or the disk; the
+ * errors of ssh.
  */
 export async function fetchFile(location: string, tools: ProgramTools, signal: AbortSignal): Promise<LocalFile> {
   const remote = parseRemotePath(location);

@@ -84,7 +84,9 @@ async function askEach(
   const files: InquiryFile[] = [];
   const record = (route: MemberRoute, file?: InquiryFile) => {
     const answer = file?.inquiry.answer;
-    files.push(...(file ? [file] : []));
+    if (file) {
+      files.push(file);
+    }
     covered.add(answer?.members.find(({ id }) => id === answer.id)?.name);
     for (const [name, endpoint] of listPeers(route, answer)) {
       further.set(name, { ...route, name: endpoint, endpoint });
@@ -164,9 +166,10 @@ async function readTls({ host, profile }: MemberRoute, { login, programs, signal
     ([, path]) => path,
   );
   const paths = wanted.map(([, path = '']) => path);
-  const contents = await (given || host === undefined
-    ? Promise.all(paths.map(path => readPemFile(fullPath(path))))
-    : readOnHost(host, paths, programs, signal));
+  const contents =
+    given || host === undefined
+      ? await Promise.all(paths.map(path => readPemFile(fullPath(path))))
+      : await readOnHost(host, paths, programs, signal);
   return {
     ...Object.fromEntries(wanted.map(([name], index) => [name, contents[index]])),
     serverName: given?.serverName,

@@ -1,7 +1,10 @@
 import { AuditLog } from '../../core/kubernetes/audit/auditLog';
 import { pathDiagnostics } from './localDiagnostics';
 
-/** Returns the audit logs in files, folders and archives, which can be compressed. Nothing is read before the first question. */
+/**
+ * Returns the audit logs in files, folders and archives, which can be compressed. Nothing is read before the first
+ * question.
+ */
 export function openAuditLog(paths: readonly string[], signal: AbortSignal): AuditLog {
   return new AuditLog(async function* (omit) {
     for (const path of paths) {

@@ -1,4 +1,6 @@
-/** Compares the data of members that were asked through separate connections, in the same way as a health check does. */
+/**
+ * Compares the data of members that were asked through separate connections, in the same way as a health check does.
+ */
 
 import { chooseMainAnswer, type LiveAnswer } from '../../core/diagnosis/liveAnswer';
 import { isSeparate } from '../../core/diagnosis/membership';

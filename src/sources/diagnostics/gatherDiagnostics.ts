@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { presentItems } from '../../core/base/collections';
 import { throwUnless } from '../../core/base/errors';
 import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
@@ -46,7 +47,8 @@ export function sourcesOfConnection({
 }
 
 /**
- * Yields the files one after the other. Each must be read before the next one. A host that refuses ssh is yielded as not read.
+ * Yields the files one after the other. Each must be read before the next one. A host that refuses ssh is yielded as
+ * not read.
  * @throws EtcdscopeError `file.unreadable` if one of `paths` does not exist; `cancelled`.
  */
 export async function* gatherDiagnostics(
@@ -61,18 +63,27 @@ export async function* gatherDiagnostics(
     yield* textFile(name, content, options);
   }
   const routes: MemberRoute[] = endpoints.map(endpoint => ({ name: endpoint, endpoint }));
-  const remote = [
-    ...[...new Set(hosts), ...(isOnNode ? [undefined] : [])].map(host => ({
+  // Undefined stands for this machine.
+  const nodes = new Set<string | undefined>(hosts);
+  if (isOnNode) {
+    nodes.add(undefined);
+  }
+  const remote = presentItems([
+    ...[...nodes].map(host => ({
       name: host ?? hostname(),
       fetch: () => nodeDiagnostics(host, routes, { programs, signal }),
     })),
-    ...(pods ? [{ name: pods.context, fetch: () => podDiagnostics(pods, programs, signal) }] : []),
-  ];
+    pods && { name: pods.context, fetch: () => podDiagnostics(pods, programs, signal) },
+  ]);
   // One at a time, because ssh can ask for a password.
   for (const { name, fetch } of remote) {
     try {
       for await (const file of fetch()) {
-        yield* 'text' in file ? textFile(file.name, [Buffer.from(file.text)], options) : [file];
+        if ('text' in file) {
+          yield* textFile(file.name, [Buffer.from(file.text)], options);
+        } else {
+          yield file;
+        }
       }
     } catch (error) {
       throwUnless(error, 'connection.tunnelDown', 'connection.tunnelRefused');

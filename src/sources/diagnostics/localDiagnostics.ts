@@ -20,14 +20,19 @@ export interface LocalOptions {
   readonly signal: AbortSignal;
   /** True if the data directories in archives are not needed. */
   readonly omitsMembers?: boolean;
-  /** Receives the path of each text, for a front end that opens it at a line. Texts that are no files are then copied into `folder`. */
+  /**
+   * Receives the path of each text, for a front end that opens it at a line. Texts that are no files are then copied
+   * into `folder`.
+   */
   readonly opens?: { readonly folder: string; readonly paths: Map<string, string> };
 }
 
 type Content = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** Limits for one path. A support bundle has some thousand files. */
-const [maxFiles, maxDepth, maxDirectories] = [20_000, 16, 20];
+const maxFiles = 20_000;
+const maxDepth = 16;
+const maxDirectories = 20;
 /** Bytes. Each read has a fixed cost, and larger ones take more memory. */
 const chunkBytes = 512 * 1024;
 
@@ -78,7 +83,9 @@ export async function* pathDiagnostics(given: string, options: LocalOptions): As
             .slice(0, room)
             .map(each => ({ path: join(path, each), name: name === '.' ? each : `${name}/${each}`, depth: depth + 1 })),
         );
-        yield* names.length > room ? [{ name, kind: 'unread', reason: 'tooMany' } as const] : [];
+        if (names.length > room) {
+          yield { name, kind: 'unread', reason: 'tooMany' };
+        }
       }
     } catch (cause) {
       const { syscall, code } = cause as NodeJS.ErrnoException;
@@ -156,11 +163,15 @@ async function* archiveDiagnostics(
         folder ??= await temporaryFolder();
         const target = directories.get(place) ?? join(folder.path, String(directories.size));
         directories.set(place, target);
-        await (target && writeCopy(join(target, file), content, size));
+        if (target) {
+          await writeCopy(join(target, file), content, size);
+        }
       } else if (isFile) {
-        yield* privateKeyName.test(name)
-          ? [{ name, kind: 'unread', reason: 'privateKey' } as const]
-          : textFile(name, content, options);
+        if (privateKeyName.test(name)) {
+          yield { name, kind: 'unread', reason: 'privateKey' };
+        } else {
+          yield* textFile(name, content, options);
+        }
       }
     }
     for (const [place, target] of [...directories].filter(([, each]) => each !== '')) {
@@ -240,7 +251,9 @@ async function* copied(content: Content, path: string): AsyncGenerator<Uint8Arra
   try {
     for await (const chunk of content) {
       size += chunk.length;
-      await (size < maxCopy && file?.writeFile(chunk).catch(() => undefined));
+      if (size < maxCopy) {
+        await file?.writeFile(chunk).catch(() => undefined);
+      }
       yield chunk;
     }
   } finally {

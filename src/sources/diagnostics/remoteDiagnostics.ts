@@ -14,7 +14,10 @@ const maxPods = 9;
 /** The time limit of finding out whether a port uses TLS, in milliseconds. */
 const maxDetection = 1500;
 
-/** Fetches the logs of the current and of the stopped container of each Pod of etcd. @throws EtcdscopeError as `listEtcdPods`. */
+/**
+ * Fetches the logs of the current and of the stopped container of each Pod of etcd.
+ * @throws EtcdscopeError as `listEtcdPods`.
+ */
 export async function* podDiagnostics(
   scope: Scope,
   tools: ProgramTools,
@@ -41,7 +44,9 @@ export async function* podDiagnostics(
       } catch (error) {
         throwUnless(error, 'connection.tunnelDown', 'connection.tunnelRefused');
         // A container that has never restarted has no previous log.
-        yield* isPrevious ? [] : [{ name, kind: 'unread', reason: 'unreadable', error } as const];
+        if (!isPrevious) {
+          yield { name, kind: 'unread', reason: 'unreadable', error };
+        }
       }
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Finds the members of a domain in its SRV records (etcd-io/etcd, client/pkg/srv/srv.go). Anyone on the path to the name server can forge
- * these records, so a certificate for their target proves only that the target is the one that the forger has chosen (RFC 6125, 1.8).
+ * Finds the members of a domain in its SRV records (etcd-io/etcd, client/pkg/srv/srv.go). Anyone on the path to the
+ * name server can forge these records, so a certificate for their target proves only that the target is the one that
+ * the forger has chosen (RFC 6125, 1.8).
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -74,7 +75,9 @@ export async function discoverEndpoints(discovery: Discovery): Promise<readonly 
   return endpoints;
 }
 
-/** @throws SettingError unless a valid certificate of each target proves that it belongs to the domain or the cluster. */
+/**
+ * @throws SettingError unless a valid certificate of each target proves that it belongs to the domain or the cluster.
+ */
 function checkDomain(targets: readonly SrvRecord[], domain: string, discovery: Discovery): void {
   const foreign = targets.find(({ name }) => !`.${name}`.endsWith(`.${domain}`));
   if (!foreign || discovery.hasServerName || (discovery.trustsAnyTarget && !discovery.sendsPassword)) {

@@ -1,4 +1,7 @@
-/** Finds the cluster that etcdctl would use (etcd-io/etcd, etcdctl/ctlv3/command/global.go and client/v3/internal/endpoint/endpoint.go). */
+/**
+ * Finds the cluster that etcdctl would use (etcd-io/etcd, etcdctl/ctlv3/command/global.go and
+ * client/v3/internal/endpoint/endpoint.go).
+ */
 
 import * as l10n from '@vscode/l10n';
 import { socketPathOf } from '../../core/base/socketPath';

@@ -1,4 +1,7 @@
-/** Reads the flags and variables of etcdctl, and says which of them have no effect. No text here contains the value of a setting. */
+/**
+ * Reads the flags and variables of etcdctl, and says which of them have no effect. No text here contains the value of a
+ * setting.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { shortened } from '../../report/messageText';
@@ -19,7 +22,10 @@ export type GivenSettings = { readonly [Name in SettingName]?: GivenSetting };
 /** A setting that is invalid, or that etcdscope refuses. The message names it, and is ready to be shown. */
 export class SettingError extends Error {}
 
-/** Returns the settings. A flag overrides its variable, and an empty variable is not set (etcd-io/etcd, pkg/flags/flag.go). */
+/**
+ * Returns the settings. A flag overrides its variable, and an empty variable is not set (etcd-io/etcd,
+ * pkg/flags/flag.go).
+ */
 export function collectSettings(flags: Flags, variables: Variables): GivenSettings {
   const given: { [Name in SettingName]?: GivenSetting } = {};
   for (const name of settingNames) {
@@ -35,7 +41,8 @@ export function collectSettings(flags: Flags, variables: Variables): GivenSettin
 }
 
 /**
- * Returns a sentence for each setting that the table does not honor, and for each variable that is unknown or overridden.
+ * Returns a sentence for each setting that the table does not honor, and for each variable that is unknown or
+ * overridden.
  * @throws SettingError for a setting that is refused, and for a switch that is neither true nor false.
  */
 export function reviewSettings(given: GivenSettings, variables: Variables): readonly string[] {

@@ -1,6 +1,7 @@
 /**
- * The global flags of etcdctl 3.4 to 3.7 (etcd-io/etcd, etcdctl/ctlv3/ctl.go), and what etcdscope does with each. Every flag can also be a
- * variable. The command line, the suggestion from the environment, and pasted command lines all follow this table.
+ * The global flags of etcdctl 3.4 to 3.7 (etcd-io/etcd, etcdctl/ctlv3/ctl.go), and what etcdscope does with each. Every
+ * flag can also be a variable. The command line, the suggestion from the environment, and pasted command lines all
+ * follow this table.
  */
 
 import * as l10n from '@vscode/l10n';
@@ -63,7 +64,9 @@ export type SettingName = keyof typeof table;
 export const settingRules: Readonly<Record<SettingName, SettingRule>> = table;
 export const settingNames = Object.keys(table) as readonly SettingName[];
 
-/** The variables of API 2, which guides still mention, and their successors (etcd 3.4, etcdctl/ctlv2/command/util.go). */
+/**
+ * The variables of API 2, which guides still mention, and their successors (etcd 3.4, etcdctl/ctlv2/command/util.go).
+ */
 export const formerVariables: Readonly<Record<string, SettingName>> = {
   ETCDCTL_ENDPOINT: 'endpoints',
   ETCDCTL_PEERS: 'endpoints',

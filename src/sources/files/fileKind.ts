@@ -24,7 +24,9 @@ function isFolder(path: string): Promise<boolean> {
   );
 }
 
-/** Returns as what to open a file instead, after it could not be opened as one kind; undefined if there is no other way. */
+/**
+ * Returns as what to open a file instead, after it could not be opened as one kind; undefined if there is no other way.
+ */
 export async function otherKind({ path, isLog }: FileKind, error: unknown): Promise<FileKind | undefined> {
   if (isLog) {
     if (!hasCode(error, 'file.unreadable') || error.facts.reason !== 'noLog') {

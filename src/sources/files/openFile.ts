@@ -49,8 +49,8 @@ export async function openSnapshotFile(
 }
 
 /**
- * Returns a copy of the database in a backup that is compressed, an archive, of kine, or a store of incremental backups; undefined for any
- * other file.
+ * Returns a copy of the database in a backup that is compressed, an archive, of kine, or a store of incremental
+ * backups; undefined for any other file.
  * @throws EtcdscopeError the errors of `unpackSnapshot`, `unpackArchivedSnapshot`, `unpackKine` and `unpackStore`.
  */
 export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
@@ -96,7 +96,10 @@ export async function closeFile(
   await unpacked?.remove();
 }
 
-/** Replaces the path of the unpacked copy in an error with the path that the user knows. A part of a store keeps its name. */
+/**
+ * Replaces the path of the unpacked copy in an error with the path that the user knows. A part of a store keeps its
+ * name.
+ */
 export function withPath(error: unknown, path: string): unknown {
   if (!isEtcdscopeError(error) || error.facts.path === undefined) {
     return error;

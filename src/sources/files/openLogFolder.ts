@@ -20,8 +20,8 @@ const maxDatabases = 10;
 const unpackingShare = 0.5;
 
 /**
- * Opens the copy of a write-ahead log: a data directory, one of its folders, or an archive of them; or incremental backups. Snapshots in the same
- * folder provide what was written before the log begins.
+ * Opens the copy of a write-ahead log: a data directory, one of its folders, or an archive of them; or incremental
+ * backups. Snapshots in the same folder provide what was written before the log begins.
  * @throws EtcdscopeError the errors of `unpackLog` and `openWriteAheadLog`, with the path that the user knows.
  */
 export async function openLogFolder(
@@ -55,7 +55,10 @@ export async function openLogFolder(
   }
 }
 
-/** Returns the paths that still exist. The unpacked copy of a compressed snapshot is deleted with the window that made it. */
+/**
+ * Returns the paths that still exist. The unpacked copy of a compressed snapshot is deleted with the window that made
+ * it.
+ */
 async function existing(paths: readonly string[]): Promise<readonly string[]> {
   const exists = await Promise.all(paths.map(path => canAccess(path, constants.F_OK)));
   return paths.filter((_, index) => exists[index]);

@@ -1,4 +1,7 @@
-/** Opens a store of incremental backups. Reading, the check, a rebuild, a restore plan and a repair all get its parts from here. */
+/**
+ * Opens a store of incremental backups. Reading, the check, a rebuild, a restore plan and a repair all get its parts
+ * from here.
+ */
 
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';

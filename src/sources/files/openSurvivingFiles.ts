@@ -2,6 +2,7 @@
 
 import { dirname } from 'node:path';
 import type { SurvivingFiles } from '../../capabilities/source';
+import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
 import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
@@ -24,7 +25,8 @@ import { unpackLog } from './unpackLog';
 import type { UnpackedSnapshot } from './unpackSnapshot';
 
 /**
- * Runs a function with data directories, their folders, snapshots, or archives of these. What was unpacked for it is deleted afterwards.
+ * Runs a function with data directories, their folders, snapshots, or archives of these. What was unpacked for it is
+ * deleted afterwards.
  * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.notDatabase`; the errors of unpacking.
  */
 export async function withSurvivingFiles<T>(
@@ -92,7 +94,9 @@ async function sourcesIn(
   unpacked: UnpackedSnapshot[],
 ): Promise<readonly Omit<RebuildSource, 'name'>[]> {
   const keep = <Copy extends UnpackedSnapshot | undefined>(copy: Copy) => {
-    unpacked.push(...(copy ? [copy] : []));
+    if (copy) {
+      unpacked.push(copy);
+    }
     return copy;
   };
   if (await findStore(path)) {
@@ -117,7 +121,7 @@ async function sourcesIn(
     if (!isMember && snapshots.length === 0) {
       throw new EtcdscopeError('snapshot.notUnpacked', { path, reason: 'noSnapshot' });
     }
-    return [...(isMember ? [member] : []), ...snapshots.map(database => ({ database }))];
+    return presentItems([isMember && member, ...snapshots.map(database => ({ database }))]);
   }
   const copy = keep(await unpackDatabase(path, opening));
   // A database that has lost its first page looks like nothing, or like zeros.

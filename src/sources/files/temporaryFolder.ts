@@ -32,7 +32,10 @@ export async function makeTemporaryFolder(): Promise<string> {
   return makeOwnFolder(parent);
 }
 
-/** Returns where the temporary folders of all windows are: never in a folder of a different user, who could exchange them. */
+/**
+ * Returns where the temporary folders of all windows are: never in a folder of a different user, who could exchange
+ * them.
+ */
 export async function temporaryParent(): Promise<string> {
   const user = process.getuid?.();
   const path = join(tmpdir(), `etcdscope-${user ?? 'snapshots'}`);

@@ -15,7 +15,10 @@ import { type JobOptions, runInThread } from '../../core/snapshot/jobs/runJob';
 import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
-/** A running k3s moves its `-wal` file into the database now and then. Copies from before and after that do not fit together. */
+/**
+ * A running k3s moves its `-wal` file into the database now and then. Copies from before and after that do not fit
+ * together.
+ */
 const maxAttempts = 3;
 
 const chunkBytes = 1024 * 1024;
@@ -24,13 +27,14 @@ const chunkBytes = 1024 * 1024;
 const endings = ['', '-wal', '-journal'];
 
 /**
- * Makes a snapshot from the SQLite database of kine, in a separate folder below `parent`. SQLite gets a copy, because it would write to the
- * file and beside it. Removes everything if that fails.
+ * Makes a snapshot from the SQLite database of kine, in a separate folder below `parent`. SQLite gets a copy, because
+ * it would write to the file and beside it. Removes everything if that fails.
  * @throws EtcdscopeError the errors of `convertKine`; `snapshot.notUnpacked`, `snapshot.changed`, `cancelled`.
  */
 export async function unpackKine(path: string, parent: string, options: JobOptions = {}): Promise<UnpackedSnapshot> {
   const folder = await makeOwnFolder(parent);
-  const [copy, target] = [join(folder, 'kine.sqlite'), join(folder, 'snapshot.db')];
+  const copy = join(folder, 'kine.sqlite');
+  const target = join(folder, 'snapshot.db');
   try {
     const fileSize = await copyDatabase(await realpath(fullPath(path)), copy, folder, options.signal);
     const kine = await convertCopy(copy, fileSize, target, options);

@@ -55,7 +55,10 @@ export interface UnpackedSnapshot {
 /** The largest quota that etcd recommends, in bytes (server/storage/quota.go). Databases are rarely larger. */
 const maxUnconfirmedBytes = 8 * 1024 ** 3;
 
-/** Sources: https://zlib.net/zlib_tech.html; RFC 8878, with 4 bytes for a block; 4,096 bytes for 12 bits of LZW. They limit the size to which a file can unpack. */
+/**
+ * Sources: https://zlib.net/zlib_tech.html; RFC 8878, with 4 bytes for a block; 4,096 bytes for 12 bits of LZW. They
+ * limit the size to which a file can unpack.
+ */
 const maxCompressionRatios = { gzip: 1032, zstd: 32_768, lzw: 2731 };
 
 /**

@@ -16,13 +16,16 @@ export interface ShellOptions extends Pick<ProbeOptions, 'programs' | 'signal'> 
   readonly variables?: Readonly<Record<string, string>>;
 }
 
-/** sshd notices a lost client only after hours. So the shell ends without requests, and this side sends one regularly. */
-const [idleSeconds, heartbeatMilliseconds] = [90, 20_000];
+/**
+ * sshd notices a lost client only after hours. So the shell ends without requests, and this side sends one regularly.
+ */
+const idleSeconds = 90;
+const heartbeatMilliseconds = 20_000;
 const maxScriptMilliseconds = 30 * 60 * 1000;
 
 /**
- * Returns the program that runs each line of its input as a script. `head` may read ahead, because nothing is sent before its answer. A
- * line without the mark is the rest of an upload, which must never run.
+ * Returns the program that runs each line of its input as a script. `head` may read ahead, because nothing is sent
+ * before its answer. A line without the mark is the rest of an upload, which must never run.
  */
 function writeServer(mark: string, locks: boolean): string {
   const lock = `mkdir -p -m 700 ${nodeFolder} && exec 9>>${lockFile} && flock -w ${lockSeconds} 9`;

@@ -1,6 +1,7 @@
 /**
- * The POSIX script that probes a node. It only reads. It prints parts, each after a line with `$mark`, a kind and a path.
- * `ETCDSCOPE_ROOT` on the node is the folder that is searched as if it were `/`, for a shell in a container that has the node below `/host`.
+ * The POSIX script that probes a node. It only reads. It prints parts, each after a line with `$mark`, a kind and a
+ * path. `ETCDSCOPE_ROOT` on the node is the folder that is searched as if it were `/`, for a shell in a container that
+ * has the node below `/host`.
  */
 
 import { allDistributions, collectFromDistributions } from '../../core/nodes/distributions';
@@ -12,7 +13,10 @@ import { settingsFilter } from './settingsFilter';
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */
 export type ProbeDepth = 'outline' | 'profile' | 'logs';
 
-/** The lines of one log. Together with the limits in the script, a host sends less than the 32 MB that a program may print. */
+/**
+ * The lines of one log. Together with the limits in the script, a host sends less than the 32 MB that a program may
+ * print.
+ */
 export const maxLogLines = 10_000;
 
 /** A shell function that is true if a file exists, or may exist in a folder that the user cannot search. */
@@ -39,7 +43,10 @@ const maxJournalBytes = 1_000_000;
 /** Any user can start processes, so they must not crowd out the other parts. */
 const maxProcesses = 20;
 
-/** `by_user` turns paths of files of processes into their users and folders, root first. The owner of these files can be forged. */
+/**
+ * `by_user` turns paths of files of processes into their users and folders, root first. The owner of these files can be
+ * forged.
+ */
 const outline = String.raw`
 ${mayExist}
 by_user() { awk '{ sub(/\/[a-z]*$/, ""); file = $0 "/status"; user = 0
@@ -54,7 +61,10 @@ grep -l -e --etcd-servers "$root"/proc/[0-9]*/cmdline 2>/dev/null | by_user | wh
 done | awk '!seen[$0]++' | head -n ${maxProcesses} | while read -r flags; do part apiServer; printf '%s\n' "$flags"; done
 `;
 
-/** The kubelet reads every file of its folder whose name does not begin with a dot (kubernetes, pkg/kubelet/config/file.go). */
+/**
+ * The kubelet reads every file of its folder whose name does not begin with a dot (kubernetes,
+ * pkg/kubelet/config/file.go).
+ */
 const files = String.raw`
 export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"
 [ "$(id -u)" = 0 ] || part onlyRoot
@@ -112,11 +122,12 @@ echo "$root${journalFile}" | foreign foreignJournal
 `;
 
 /**
- * A shell that sees the init process sees all processes. A program of any name can embed etcd, so the ports 2379 and 2380 count too:
- * proc(5) lists them in hexadecimal.
+ * A shell that sees the init process sees all processes. A program of any name can embed etcd, so the ports 2379 and
+ * 2380 count too: proc(5) lists them in hexadecimal.
  *
- * Any user and any Pod can start a process with the name etcd. A `process` is in the cgroup of the unit, or belongs to a system account
- * and uses the network of the node; in a Pod, the latter is a `podProcess`. All others are a `guestProcess`, and come last.
+ * Any user and any Pod can start a process with the name etcd. A `process` is in the cgroup of the unit, or belongs to
+ * a system account and uses the network of the node; in a Pod, the latter is a `podProcess`. All others are a
+ * `guestProcess`, and come last.
  */
 const system = String.raw`
 proc=$root/proc

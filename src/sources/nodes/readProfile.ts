@@ -216,7 +216,8 @@ function certificateChecker(output: ProbeOutput): CertificateCheck {
       .map(({ path, text }) => [path, readCertificates(path, numberLines(text))[0]?.chain ?? []]),
   );
   return (role, path = '', caFile = '') => {
-    const [chain = [], authorities = []] = [chains.get(path), chains.get(caFile)];
+    const chain = chains.get(path) ?? [];
+    const authorities = chains.get(caFile) ?? [];
     // A bundle can keep an authority that was replaced.
     const [certificate] =
       role === 'ca' ? chain.toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo)) : chain;
@@ -232,7 +233,8 @@ function checkCertificates(
   clients: readonly (ClientFiles | undefined)[],
   apiServerManifest: string,
 ): readonly NodeCertificate[] {
-  const [ofClients, ofPeers] = [flags.get('trusted-ca-file'), flags.get('peer-trusted-ca-file')];
+  const ofClients = flags.get('trusted-ca-file');
+  const ofPeers = flags.get('peer-trusted-ca-file');
   const all = [
     ...check('server', flags.get('cert-file'), clients[0]?.caFile),
     ...check('peer', flags.get('peer-cert-file'), ofPeers),

@@ -1,11 +1,13 @@
-/** What replaces a value that stays on the node. Its `$` makes it unusable, like any value that a shell would expand. */
+/**
+ * What replaces a value that stays on the node. Its `$` makes it unusable, like any value that a shell would expand.
+ */
 export const hiddenValue = '$hidden';
 
 /**
- * A program of awk that runs on a node. It copies the settings of etcd from a manifest, a unit, a file of variables or of configuration, or
- * a command. A value passes only if its name is known to be harmless. Lines keep their numbers, their indentation and their keys, so that
- * a manifest with a wrong structure still has it. etcd also takes flags with one dash, which get a second one here.
- * `\047` is an apostrophe; mawk has no intervals in patterns.
+ * A program of awk that runs on a node. It copies the settings of etcd from a manifest, a unit, a file of variables or
+ * of configuration, or a command. A value passes only if its name is known to be harmless. Lines keep their numbers,
+ * their indentation and their keys, so that a manifest with a wrong structure still has it. etcd also takes flags with
+ * one dash, which get a second one here. `\047` is an apostrophe; mawk has no intervals in patterns.
  */
 export const settingsFilter = String.raw`
 function shown(name, value) {

@@ -12,7 +12,10 @@ import {
 } from '../../report/connectionConfiguration';
 import { type EndpointProblem, parseEndpoint, type Scheme, schemeOf } from './endpointInput';
 
-/** A problem at one place of the setting. Never repeats a value that the user wrote, except the name: it could be a password. */
+/**
+ * A problem at one place of the setting. Never repeats a value that the user wrote, except the name: it could be a
+ * password.
+ */
 export interface ConfigurationProblem {
   /** The place inside the setting, such as `connections[2].tls.caFile`. */
   readonly path: string;
@@ -39,7 +42,10 @@ export interface ConfigurationProblem {
   readonly isIgnored: boolean;
 }
 
-/** The id is the authority of URIs and part of the names of secrets, so it is limited to characters that are safe in both. */
+/**
+ * The id is the authority of URIs and part of the names of secrets, so it is limited to characters that are safe in
+ * both.
+ */
 const idPattern = /^[a-z0-9][a-z0-9-]{0,62}$/;
 
 const tlsFiles = ['caFile', 'certificateFile', 'keyFile'] as const;
@@ -158,7 +164,10 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
     : { fields, problems };
 }
 
-/** Returns where a broken entry seems to lead, whatever the spelling of its field, and the scheme, user or path of its endpoints. */
+/**
+ * Returns where a broken entry seems to lead, whatever the spelling of its field, and the scheme, user or path of its
+ * endpoints.
+ */
 function guessPlace(
   { kubectl, ssh, ...fields }: ConnectionFields,
   entry: Readonly<Record<string, unknown>>,
@@ -375,8 +384,8 @@ function parsePlugins(value: unknown, path: string, report: Report): Readonly<Re
 }
 
 /**
- * Reads the names of providers by resource. A rule that cannot be read counts as one that permits no provider, so that an audit does
- * not pass because of a mistake.
+ * Reads the names of providers by resource. A rule that cannot be read counts as one that permits no provider, so that
+ * an audit does not pass because of a mistake.
  */
 function parsePolicy(
   value: unknown,

@@ -10,7 +10,10 @@ export interface ConnectionImport {
   readonly added: readonly SharedConnection[];
   /** The names that are taken. These entries are not imported. */
   readonly taken: readonly string[];
-  /** The names of the entries that become production or read-only, because an existing connection to one of their endpoints is. */
+  /**
+   * The names of the entries that become production or read-only, because an existing connection to one of their
+   * endpoints is.
+   */
   readonly marked: readonly string[];
   /** Entries and fields that are not imported, because they are wrong or unknown. */
   readonly problems: readonly ConfigurationProblem[];
@@ -20,8 +23,8 @@ const setting = 'etcdscope.connections';
 export const maxImported = 200;
 
 /**
- * Removes `id`, which can have permissions and stored secrets on the other machine, and `connectOnStart`, because an imported connection
- * must not connect without a click. The locations of backups would start ssh without one.
+ * Removes `id`, which can have permissions and stored secrets on the other machine, and `connectOnStart`, because an
+ * imported connection must not connect without a click. The locations of backups would start ssh without one.
  */
 function shared({
   id: _id,
@@ -34,16 +37,16 @@ function shared({
 }
 
 /**
- * Returns the content of the file. Parsed connections have only known fields, so a password that somebody wrote into the settings is not
- * exported.
+ * Returns the content of the file. Parsed connections have only known fields, so a password that somebody wrote into
+ * the settings is not exported.
  */
 export function connectionsFileText(connections: readonly (SharedConnection | ConnectionConfiguration)[]): string {
   return `${JSON.stringify({ [setting]: connections.map(shared) }, undefined, 2)}\n`;
 }
 
 /**
- * Returns what a file would add. An import never changes an existing connection. Returns undefined if the text is not such a file, or has
- * too many entries.
+ * Returns what a file would add. An import never changes an existing connection. Returns undefined if the text is not
+ * such a file, or has too many entries.
  */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
   const file: unknown = tryParseJson(text);

@@ -60,7 +60,9 @@ export function parseConnections(setting: unknown): ParsedConnections {
       // A list can be inside the list.
       const inner = parseConnections(Array.isArray(entry) ? entry.filter(isRecord) : []);
       ignored.push(...inner.connections, ...inner.ignored);
-      ignored.push(...(remains ? [{ ...remains, id: remains.id ?? makeConnectionId(remains.name, () => false) }] : []));
+      if (remains) {
+        ignored.push({ ...remains, id: remains.id ?? makeConnectionId(remains.name, () => false) });
+      }
       return;
     }
     const id = fields.id ?? makeConnectionId(fields.name, taken => written.has(taken) || positions.has(taken));

@@ -1,4 +1,6 @@
-/** Read-only, production and "not for agents" are set on a connection, but protect its cluster, however that is reached. */
+/**
+ * Read-only, production and "not for agents" are set on a connection, but protect its cluster, however that is reached.
+ */
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,14 +11,16 @@ import { type ConnectionConfiguration, sshHosts } from '../../report/connectionC
 
 type Place = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl'>;
 
-/** The time limit of a DNS lookup, in milliseconds. Other connections can belong to a network that is not reachable now. */
+/**
+ * The time limit of a DNS lookup, in milliseconds. Other connections can belong to a network that is not reachable now.
+ */
 const maxLookup = 2000;
 /** The maximum number of client URLs that are taken from a list of members. */
 const maxMemberUrls = 20;
 
 /**
- * Returns the connections that lead to the same cluster as `given`: they share an endpoint, also under a different name of its host, or have
- * the endpoint of one of its members. It connects to none of them.
+ * Returns the connections that lead to the same cluster as `given`: they share an endpoint, also under a different name
+ * of its host, or have the endpoint of one of its members. It connects to none of them.
  * @param store The open cluster of `given`. Without it, only endpoints are compared.
  */
 export async function connectionsOfCluster<Entry extends Place>(
@@ -44,7 +48,8 @@ export async function findProtection(
 ): Promise<Protection | undefined> {
   const stricter = all.filter(each => (each.production && !given.production) || (each.readOnly && !given.readOnly));
   const same = await connectionsOfCluster(given, stricter, store);
-  const [production, readOnly] = [same.find(each => each.production), same.find(each => each.readOnly)];
+  const production = same.find(each => each.production);
+  const readOnly = same.find(each => each.readOnly);
   const protectedBy = (readOnly ?? production)?.name || given.name;
   return same.length === 0
     ? undefined
@@ -90,7 +95,10 @@ async function memberAddresses(
   return [...(await Promise.all(addresses)).flat(), ...members.slice(0, maxMemberUrls).flatMap(nodeAddresses)];
 }
 
-/** A member that advertises a loopback address is known to a connection by its node: that of its peer URL, which usually has its name. */
+/**
+ * A member that advertises a loopback address is known to a connection by its node: that of its peer URL, which usually
+ * has its name.
+ */
 function nodeAddresses({ name, clientUrls, peerUrls }: ClusterMember): readonly string[] {
   const [client] = hostsOf(clientUrls.slice(0, 1));
   const [peer] = hostsOf(peerUrls.slice(0, 1));
@@ -111,7 +119,10 @@ function hostsOf(urls: readonly string[]): ReturnType<typeof parseEndpoints> {
   });
 }
 
-/** All addresses of this machine count as one: a member of kubeadm also listens on 127.0.0.1, but does not advertise that. */
+/**
+ * All addresses of this machine count as one: a member of kubeadm also listens on 127.0.0.1, but does not advertise
+ * that.
+ */
 function addressText(given: string, port: number): string {
   const host = given.toLowerCase().replace(/^::ffff:/, '');
   const isOwn = /^(?:0\.0\.0\.0|::)$/.test(host) || isLoopback(host) || ownAddresses().includes(host);

@@ -38,8 +38,8 @@ const servers = ['vscode', 'vscodium', 'cursor', 'windsurf']
   .concat('.vscode-server-insiders');
 
 /**
- * Returns the usual paths of settings.json (code.visualstudio.com, "User and workspace settings"). On a remote machine, settings of the
- * scope `machine` are stored by the server.
+ * Returns the usual paths of settings.json (code.visualstudio.com, "User and workspace settings"). On a remote machine,
+ * settings of the scope `machine` are stored by the server.
  */
 async function usualFiles(): Promise<readonly string[]> {
   const folder = findConfigurationFolder();
@@ -71,7 +71,8 @@ function findConfigurationFolder(): string {
 
 /**
  * Returns the connections in a settings file, or in the first of the usual ones that has any.
- * @throws EtcdscopeError `file.unreadable`, also with the reason `notJson`: a mark such as `readOnly` could be lost in a broken file.
+ * @throws EtcdscopeError `file.unreadable`, also with the reason `notJson`: a mark such as `readOnly` could be lost in
+ * a broken file.
  */
 export async function readUserSettings(given?: string): Promise<UserSettings> {
   const files: SettingsFile[] = [];

@@ -17,11 +17,14 @@ export interface SshQuestion {
 
 export interface Asking {
   /**
-   * Asks the user. Returns undefined if the user declines; for a confirmation, any string means yes. The signal fires when ssh no longer
-   * waits.
+   * Asks the user. Returns undefined if the user declines; for a confirmation, any string means yes. The signal fires
+   * when ssh no longer waits.
    */
   ask(question: SshQuestion, signal: AbortSignal): Promise<string | undefined>;
-  /** Passwords, passphrases and accepted host keys, so that the tunnel to each member does not ask again. In memory only. */
+  /**
+   * Passwords, passphrases and accepted host keys, so that the tunnel to each member does not ask again. In memory
+   * only.
+   */
   readonly answers: Map<string, string>;
 }
 

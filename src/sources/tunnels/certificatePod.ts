@@ -120,7 +120,9 @@ function podError(context: string, reason: PodReason, subject: string): Etcdscop
 }
 
 class CertificatePod {
-  /** We choose the name, so that we can delete the Pod without the answer to its creation, and never a different one. */
+  /**
+   * We choose the name, so that we can delete the Pod without the answer to its creation, and never a different one.
+   */
   readonly name = `etcdscope-certificates-${randomBytes(8).toString('hex')}`;
   private creation: 'unknown' | 'refused' | 'done' = 'unknown';
 

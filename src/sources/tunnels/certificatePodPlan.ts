@@ -1,4 +1,6 @@
-/** Decides which files a Pod may read on which node, and writes its manifest. No path is ever taken from the cluster. */
+/**
+ * Decides which files a Pod may read on which node, and writes its manifest. No path is ever taken from the cluster.
+ */
 
 import { posix } from 'node:path';
 import { type JsonObject, type JsonValue, listAt } from '../../core/kubernetes/json';

@@ -7,8 +7,8 @@ import { type ProgramTools, programError } from './programs';
 import { openRootShell, rootError } from './rootShell';
 
 /**
- * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For `ETCDSCOPE_ROOT`, see
- * `probeScript.ts`. `tar` ends with 1 if etcd writes in the meantime, which does no harm.
+ * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For
+ * `ETCDSCOPE_ROOT`, see `probeScript.ts`. `tar` ends with 1 if etcd writes in the meantime, which does no harm.
  */
 const search = String.raw`
 running=$([ -n "$ETCDSCOPE_ROOT" ] || ps -eo user:32,args 2>/dev/null | sed -nE 's,^(root|etcd) +([^ ]*/)?etcd (.* )?--data-dir[= ](/[A-Za-z0-9_./-]+).*,\4,p')

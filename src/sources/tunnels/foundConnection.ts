@@ -16,7 +16,8 @@ export interface FindOptions {
 }
 
 /**
- * Returns a connection to the etcd that control plane nodes use. The first one that answers is searched, unless endpoints are given.
+ * Returns a connection to the etcd that control plane nodes use. The first one that answers is searched, unless
+ * endpoints are given.
  * @throws EtcdscopeError `connection.tunnelDown`; `connection.tunnelRefused`, also unless exactly one cluster is found.
  */
 export async function connectionThroughSsh(
@@ -38,8 +39,8 @@ export async function connectionThroughSsh(
 }
 
 /**
- * Returns a connection to the etcd that runs in a Kubernetes cluster, or in one of its namespaces. Throws as {@link connectionThroughSsh}
- * does.
+ * Returns a connection to the etcd that runs in a Kubernetes cluster, or in one of its namespaces. Throws as
+ * {@link connectionThroughSsh} does.
  * @param scope `name` selects a StatefulSet, for a namespace with several clusters.
  */
 export async function connectionThroughKubectl(

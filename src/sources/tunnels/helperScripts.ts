@@ -1,4 +1,7 @@
-/** The scripts that tunnels start with `-e`. The executable runs no others, so its build reads this file, which must import nothing. */
+/**
+ * The scripts that tunnels start with `-e`. The executable runs no others, so its build reads this file, which must
+ * import nothing.
+ */
 
 export const maxQuestionLength = 2000;
 
@@ -11,8 +14,8 @@ require('node:net').connect(env.ETCDSCOPE_SOCKET)
   .write([env.ETCDSCOPE_TOKEN, env.SSH_ASKPASS_PROMPT, question.slice(0, ${maxQuestionLength})].join(' ') + '\\0');`;
 
 /**
- * The script of the guard, a separate process that runs while any program does. Its input closes however this process ends. It then ends
- * the programs in the last line that it has read, and deletes their folders.
+ * The script of the guard, a separate process that runs while any program does. Its input closes however this process
+ * ends. It then ends the programs in the last line that it has read, and deletes their folders.
  */
 export const guardScript = `let programs = [];
 require('node:readline').createInterface({ input: process.stdin }).on('line', line => { programs = JSON.parse(line); }).on('close', () => {

@@ -15,7 +15,10 @@ import {
 } from './programs';
 import type { Forwarder } from './tunnels';
 
-/** The characters that we accept in a context. kubectl has no rules for them, and EKS and OpenShift use colons and slashes. */
+/**
+ * The characters that we accept in a context. kubectl has no rules for them, and EKS and OpenShift use colons and
+ * slashes.
+ */
 const contextGrammar = /^\w[\w.:/@+= -]*$/;
 /** RFC 1123, as Kubernetes requires it of namespaces, pods and Secrets. */
 export const nameGrammar = /^[a-z\d][a-z\d.-]{0,252}$/;
@@ -85,8 +88,8 @@ export async function getObjects(
 }
 
 /**
- * Returns the names of the Pods with a container named etcd, by namespace. It asks for columns, because the JSON of a large cluster has
- * hundreds of megabytes.
+ * Returns the names of the Pods with a container named etcd, by namespace. It asks for columns, because the JSON of a
+ * large cluster has hundreds of megabytes.
  */
 export async function listEtcdPods(
   scope: Scope,
@@ -157,7 +160,10 @@ export async function readReferences(
   return contents;
 }
 
-/** Returns the client URL that the member in a pod advertises, which its certificate contains. Undefined if the pod does not show it. */
+/**
+ * Returns the client URL that the member in a pod advertises, which its certificate contains. Undefined if the pod does
+ * not show it.
+ */
 export function advertisedUrlOf(pod: JsonValue | undefined): string | undefined {
   const containers = listAt(pod, 'spec', 'containers');
   const variables = new Map<string, string>();

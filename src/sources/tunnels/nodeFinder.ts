@@ -31,8 +31,8 @@ const maxFound = 20;
 export const maxPemBytes = 4 * 1024 * 1024;
 
 /**
- * Returns the clusters that the API servers of a host use, and those of the known places that none of them uses: the API server of k3s is
- * no separate process, and one that runs in a pod can belong to a guest cluster.
+ * Returns the clusters that the API servers of a host use, and those of the known places that none of them uses: the
+ * API server of k3s is no separate process, and one that runs in a pod can belong to a guest cluster.
  * Reads no file, and uses no sudo.
  * @param root The folder that is searched as if it were `/`.
  */
@@ -52,12 +52,10 @@ export async function findOnHost(
         reach: { endpoints: [`https://127.0.0.1:${clientPort}`], tls: client },
       }),
     );
-  return [...servers, ...known]
-    .slice(0, maxFound)
-    .map(({ reach: { endpoints, tls }, ...found }) => ({
-      ...found,
-      reach: { endpoints, ssh: host, ...(tls && { tls: { source: 'ssh', ...tls } }) },
-    }));
+  return [...servers, ...known].slice(0, maxFound).map(({ reach: { endpoints, tls }, ...found }) => ({
+    ...found,
+    reach: { endpoints, ssh: host, ...(tls && { tls: { source: 'ssh', ...tls } }) },
+  }));
 }
 
 /** Returns the distributions whose certificates a node has, with their paths there. */
@@ -91,7 +89,10 @@ function belongsTo(
   return folders.some(each => [each, root + each].some(start => tls?.caFile?.startsWith(`${start}/`)));
 }
 
-/** Returns the cluster in the command line of kube-apiserver, or in its manifest. Undefined without an endpoint over TCP. */
+/**
+ * Returns the cluster in the command line of kube-apiserver, or in its manifest. Undefined without an endpoint over
+ * TCP.
+ */
 export function etcdOfApiServer(text: string): FoundEtcd | undefined {
   const flags = new Map([...text.matchAll(/--etcd-(\w+)[= ]["']?([^\s"']+)/g)].map(([, name, value]) => [name, value]));
   const endpoints = (flags.get('servers') ?? '')
@@ -111,7 +112,8 @@ export function etcdOfApiServer(text: string): FoundEtcd | undefined {
 /**
  * Returns the content of files on a host: read as the user, else from the user's copy, else as root. Before the copy,
  * `sudo -n head` is tried, because sudoers can permit just that command.
- * @throws {EtcdscopeError} `connection.tunnelRefused` with reason `notFound` or `onlyRoot` and fact `path`, and as `runOnHost`.
+ * @throws {EtcdscopeError} `connection.tunnelRefused` with reason `notFound` or `onlyRoot` and fact `path`, and as
+ * `runOnHost`.
  */
 export async function readOnHost(
   host: string,

@@ -1,4 +1,6 @@
-/** Opens a cluster that has tunnels, or certificates that are not on this machine. Loaded by the first such connection. */
+/**
+ * Opens a cluster that has tunnels, or certificates that are not on this machine. Loaded by the first such connection.
+ */
 
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { Transport } from '../../core/etcd';
@@ -24,8 +26,8 @@ export interface RemoteTools extends ProgramTools {
   /** Without it, no Pod is created to read the certificates of a node. */
   readonly podApprover?: PodApprover | undefined;
   /**
-   * Stores credentials and asks before they are read. If absent, they are read for each connection without a question, and kept only in
-   * memory.
+   * Stores credentials and asks before they are read. If absent, they are read for each connection without a question,
+   * and kept only in memory.
    */
   readonly keeper?: {
     stored(): Promise<RemoteCredentials | undefined>;
@@ -49,7 +51,10 @@ const outdatedCodes = [
   'auth.failed',
 ] as const;
 
-/** Opens a cluster through its tunnels. Closing the result also ends them. Throws `cancelled` if a question is declined, or cannot be asked. */
+/**
+ * Opens a cluster through its tunnels. Closing the result also ends them. Throws `cancelled` if a question is declined,
+ * or cannot be asked.
+ */
 export async function openRemote(
   configuration: ConnectionConfiguration,
   { signal, mayAsk }: { readonly signal: AbortSignal; mayAsk(): boolean },
@@ -155,9 +160,9 @@ async function readCredentials(
   const files = tls?.source && { ca: tls.caFile, certificate: tls.certificateFile, key: tls.keyFile };
   const wanted = Object.entries({ ...files, password: kubectl?.passwordFrom }).filter(([, path]) => path);
   const paths = wanted.map(([, path = '']) => path);
-  const contents = await (kubectl
-    ? readReferences(kubectl, paths, tools, signal)
-    : onFirstHost(sshHosts({ ssh }), host => readOnHost(host, paths, tools, signal)));
+  const contents = kubectl
+    ? await readReferences(kubectl, paths, tools, signal)
+    : await onFirstHost(sshHosts({ ssh }), host => readOnHost(host, paths, tools, signal));
   return Object.fromEntries(wanted.map(([name], index) => [name, contents[index]]));
 }
 
@@ -168,7 +173,10 @@ const reasons: Invocation['reasons'] = [
   [/Unavailable|connection refused|i\/o timeout/, 'unreachable'],
 ];
 
-/** Returns the CA certificate, the client certificate and its key, from a control plane node of the current talosctl context. */
+/**
+ * Returns the CA certificate, the client certificate and its key, from a control plane node of the current talosctl
+ * context.
+ */
 export async function readFromTalos(
   node: string,
   tools: ProgramTools,

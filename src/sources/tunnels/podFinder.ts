@@ -84,8 +84,10 @@ function selectorOf(pods: readonly JsonValue[]): string {
 
 /** Returns the name of a pod in the Service of its StatefulSet, which outlasts its address. */
 function hostOf(pod: JsonValue | undefined): string {
-  const [subdomain, address] = [textOrEmpty(pod, 'spec', 'subdomain'), textOrEmpty(pod, 'status', 'podIP')];
-  const [name, namespace] = [textOrEmpty(pod, 'metadata', 'name'), textOrEmpty(pod, 'metadata', 'namespace')];
+  const subdomain = textOrEmpty(pod, 'spec', 'subdomain');
+  const address = textOrEmpty(pod, 'status', 'podIP');
+  const name = textOrEmpty(pod, 'metadata', 'name');
+  const namespace = textOrEmpty(pod, 'metadata', 'namespace');
   if (subdomain !== '' || address === '') {
     return [name, subdomain, namespace, 'svc'].filter(part => part !== '').join('.');
   }

@@ -59,8 +59,8 @@ const maxLoggedLines = 200;
 export const maxOutputCharacters = 32 * 1024 * 1024;
 
 /**
- * The reasons after which a retry can succeed without the user. Other failures are not retried, because repeated failed sign-ins get an
- * address banned.
+ * The reasons after which a retry can succeed without the user. Other failures are not retried, because repeated failed
+ * sign-ins get an address banned.
  */
 const transient: readonly TunnelReason[] = ['hostNotFound', 'unreachable', 'noPod', 'portTaken', 'silent', 'ended'];
 
@@ -77,7 +77,9 @@ export function onlyOf<T>([first, second]: readonly T[], names: readonly string[
   return first;
 }
 
-/** Returns a name if it matches its grammar. No grammar permits a leading hyphen, which would make the name an option. */
+/**
+ * Returns a name if it matches its grammar. No grammar permits a leading hyphen, which would make the name an option.
+ */
 export function checkedName(program: Destination['program'], name: string, grammar: RegExp): string {
   if (name.length > 1000 || !grammar.test(name)) {
     // People type `user:password@host`, which ssh does not take.
@@ -234,7 +236,8 @@ function untilEnd(child: ChildProcess, signals: readonly AbortSignal[]): Promise
   return new Promise(resolve => {
     let timer: NodeJS.Timeout | undefined;
     const stop = () => {
-      // SIGTERM comes first, so that ssh also ends its jump hosts. SIGKILL follows, because a stopped process ignores other signals.
+      // SIGTERM comes first, so that ssh also ends its jump hosts. SIGKILL follows, because a stopped process ignores
+      // other signals.
       child.kill();
       timer ??= setTimeout(() => child.kill('SIGKILL'), endMilliseconds);
     };
@@ -284,7 +287,10 @@ export function guardProgram(child: ChildProcess | undefined, folder: string | u
   }
 }
 
-/** Starts Node.js in a process that outlasts this one. Returns its input, which closes when this process ends. Errors are ignored. */
+/**
+ * Starts Node.js in a process that outlasts this one. Returns its input, which closes when this process ends. Errors
+ * are ignored.
+ */
 export function startGuard(...args: readonly string[]): Socket {
   const child = spawn(process.execPath, args, {
     // Otherwise, signals to this process and its children would end the guard as well.

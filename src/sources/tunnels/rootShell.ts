@@ -178,8 +178,8 @@ async function checkSudo(shell: HostShell): Promise<SudoRefusal | 'passwordless'
 /**
  * Starts sudo, and turns its prompt into a reply. If sudo asks anything more, it is killed: with any gentler end, PAM
  * would count a second failure. The last `exit` is read together with the rest, so the shell of the user never reads
- * its input again. With `-k`, sudo leaves no ticket that other programs could use. Only sudo turns `%U` into `root`, so a
- * wrapper or a trace that prints its arguments does not pass for the prompt.
+ * its input again. With `-k`, sudo leaves no ticket that other programs could use. Only sudo turns `%U` into `root`, so
+ * a wrapper or a trace that prints its arguments does not pass for the prompt.
  */
 const promptingSudo = `{ {
   LC_ALL=C sh -c 'echo "$0 pid $$" >&2; exec "$@"' "$mark" sudo -k -S -p "$mark %U prompt

@@ -10,7 +10,8 @@ export function splitHosts(text: string): readonly string[] {
 
 /**
  * Returns the result of the first host that answers. They are tried one at a time, because ssh can ask for a password.
- * @throws {EtcdscopeError} if all fail, the first refusal, or else the error of the first host; at once if the user declines a question.
+ * @throws {EtcdscopeError} if all fail, the first refusal, or else the error of the first host; at once if the user
+ * declines a question.
  */
 export async function onFirstHost<T>(hosts: readonly string[], work: (host: string) => Promise<T>): Promise<T> {
   let failure: EtcdscopeError | undefined;

@@ -1,8 +1,12 @@
-/** Tunnels and scripts through the ssh program, with the user's own configuration: agents, jump hosts and security keys. */
+/**
+ * Tunnels and scripts through the ssh program, with the user's own configuration: agents, jump hosts and security keys.
+ */
+
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import {
@@ -23,11 +27,14 @@ export const memberHostGrammar = /^[\w:][\w.:-]*$/;
 const maxAttempts = 4;
 
 /**
- * A session that does nothing. Without one, sshd delays small packets (Nagle's algorithm), and calls take 40 ms longer: see
- * `npm run bench -- reach`.
+ * A session that does nothing. Without one, sshd delays small packets (Nagle's algorithm), and calls take 40 ms longer:
+ * see `npm run bench -- reach`.
  */
 const idleCommand = 'echo etcdscope && cat';
-/** How long to wait for the output of that session, in milliseconds. A host can force a different command, which prints nothing. */
+/**
+ * How long to wait for the output of that session, in milliseconds. A host can force a different command, which prints
+ * nothing.
+ */
 const sessionMilliseconds = 5000;
 
 /** The messages of OpenSSH (sshconnect.c, sshconnect2.c, channels.c). */
@@ -46,7 +53,7 @@ export const sshSilence =
 /** Returns the arguments that every ssh process ends with. */
 function sshArguments(host: string, { isUnattended }: ProgramTools): readonly string[] {
   const [, user = '', name = '', port] = sshHostGrammar.exec(checkedName('ssh', host, sshHostGrammar)) ?? [];
-  const options = [
+  const options = presentItems([
     // A shared connection would keep the forward after this process has ended.
     'ControlPath=none',
     'RemoteCommand=none',
@@ -54,8 +61,8 @@ function sshArguments(host: string, { isUnattended }: ProgramTools): readonly st
     'ServerAliveInterval=15',
     // The user's own forwards for this host fail for every tunnel but the first, which must not end ssh.
     'ExitOnForwardFailure=no',
-    ...(isUnattended ? ['BatchMode=yes'] : []),
-  ];
+    isUnattended && 'BatchMode=yes',
+  ]);
   // ssh gets no terminal, and forwards neither the agent nor the display.
   const flags = ['-T', '-a', '-x', ...options.flatMap(option => ['-o', option]), ...(port ? ['-p', port] : [])];
   return [...flags, '--', user + name.replace(/^\[|\]$/g, '')];
@@ -68,7 +75,9 @@ function sshArguments(host: string, { isUnattended }: ProgramTools): readonly st
 export function sshForwarder(host: string, tools: ProgramTools, usesPorts = process.platform === 'win32'): Forwarder {
   const destination = { program: 'ssh', target: host } as const;
   let hasSession = true;
-  /** Runs ssh once. Returns true if it must be run again: its port was taken, or the account may not start a session. */
+  /**
+   * Runs ssh once. Returns true if it must be run again: its port was taken, or the account may not start a session.
+   */
   const attempt = async (...[endpoint, listener, signal]: Parameters<Forwarder['forward']>): Promise<boolean> => {
     const member = endpoint.socketPath ?? `[${checkedName('ssh', endpoint.host, memberHostGrammar)}]:${endpoint.port}`;
     const port = usesPorts ? await freePort() : undefined;
@@ -147,8 +156,8 @@ async function freePort(): Promise<number> {
 }
 
 /**
- * Runs a POSIX script on a host, and returns its output. The script is sent as input to `sh`, so that the user's login shell does not parse
- * it.
+ * Runs a POSIX script on a host, and returns its output. The script is sent as input to `sh`, so that the user's login
+ * shell does not parse it.
  */
 export function runOnHost(host: string, script: string, tools: ProgramTools, signal: AbortSignal): Promise<string> {
   return readOutput({ ...shellCall(host, tools), input: `${script}\nexit 0\n` }, tools, signal);

@@ -1,6 +1,6 @@
 /**
- * The tunnels of a connection, one for each member. A tunnel counts as working only if etcd answers through it, not because its process
- * runs.
+ * The tunnels of a connection, one for each member. A tunnel counts as working only if etcd answers through it, not
+ * because its process runs.
  */
 
 import { getOrCreate } from '../../core/base/collections';
