@@ -5,10 +5,10 @@ import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';
 
 /**
- * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid setting denies
- * access.
- * @param setting `etcdscope.agents.connections`: true or false for the id or the name of a connection, or for `*`, which means all others
- * except production.
+ * Returns true if agents may read a connection. A production connection must be allowed by its id or name. An invalid
+ * setting denies access.
+ * @param setting `etcdscope.agents.connections`: true or false for the id or the name of a connection, or for `*`,
+ * which means all others except production.
  */
 export function agentsMayUse(connection: ConnectionConfiguration, setting: unknown = {}): boolean {
   if (!isRecord(setting)) {
@@ -24,8 +24,9 @@ export function namedAccess({ id, name }: ConnectionConfiguration, setting: unkn
 }
 
 /**
- * Returns true if agents must not use a connection because a different one to its cluster is production, or is excluded by its name. A
- * connection that the user has allowed by its own name stays allowed: it can have a user with fewer permissions.
+ * Returns true if agents must not use a connection because a different one to its cluster is production, or is excluded
+ * by its name. A connection that the user has allowed by its own name stays allowed: it can have a user with fewer
+ * permissions.
  * @param setting The one that applies to `connection`.
  * @param store Its open cluster, to recognize the endpoints of other members.
  */

@@ -1,6 +1,8 @@
 /** The tools for agents: few, each with a choice of capabilities inside. Their schemas follow from the input fields. */
+
 import { type CapabilityName, capabilities, capabilitiesOfTool } from '../capabilities';
 import type { InputField } from '../capabilities/capability';
+import { presentItems } from '../core/base/collections';
 
 interface Tool {
   readonly title: string;
@@ -53,9 +55,13 @@ export const tools: Readonly<Record<string, Tool>> = {
 };
 
 /** The default and the maximum size of a page, in bytes of UTF-8. */
-export const [usualBytes, maxBytes] = [25_000, 200_000];
+export const usualBytes = 25_000;
+export const maxBytes = 200_000;
 
-/** Returns the input fields that agents can set. Paths are excluded, so that an agent reads only what a person has opened for it. */
+/**
+ * Returns the input fields that agents can set. Paths are excluded, so that an agent reads only what a person has
+ * opened for it.
+ */
 export function agentFields(fields: Readonly<Record<string, InputField>>): readonly (readonly [string, InputField])[] {
   return Object.entries(fields).filter(([, { type }]) => type !== 'file');
 }
@@ -105,7 +111,7 @@ async function readSchema(choices: readonly CapabilityName[]): Promise<ToolDefin
         type: schemaTypes[type as keyof typeof schemaTypes] ?? 'string',
         ...(type === 'texts' && { items: { type: 'string' } }),
         ...(values && { enum: values }),
-        description: [...descriptions, ...(type === 'source' ? [`An id from ${connectionsTool}.`] : [])].join(' '),
+        description: presentItems([...descriptions, type === 'source' && `An id from ${connectionsTool}.`]).join(' '),
       },
     ];
   });
