@@ -123,6 +123,8 @@ export async function reportInterrupted(store: EtcdReader, { terminal }: Session
         `${shortened(change.task)} was interrupted in an earlier run, which began at ${began}. ${progress} ${repeatAdvice}`,
       );
     }
-    await (isPreview && progress !== undefined ? undefined : change.remove());
+    if (!(isPreview && progress !== undefined)) {
+      await change.remove();
+    }
   }
 }

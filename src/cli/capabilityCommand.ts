@@ -1,4 +1,7 @@
-/** Turns a capability into a command: derives its options from the input fields, and handles its output formats and its exit code. */
+/**
+ * Turns a capability into a command: derives its options from the input fields, and handles its output formats and its
+ * exit code.
+ */
 
 import { existsSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
@@ -37,7 +40,9 @@ import { namesCluster } from './sourceOptions';
 import { UsageError } from './terminal';
 import { createTerminalHost } from './terminalHost';
 
-/** For each command, the function that loads its capability and adds its options. It runs only when the command is used. */
+/**
+ * For each command, the function that loads its capability and adds its options. It runs only when the command is used.
+ */
 export type Definitions = ReadonlyMap<Command, () => Promise<void>>;
 
 interface Options extends Readonly<Record<string, unknown>> {
@@ -160,7 +165,7 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
     const start = () => run(capability, { options, values, files, isJoined, session });
     // The protection slows down every promise in Node 20, so a command without an output file does not get it.
     const hasOutputs = capability.effect === 'writesFile' || options.out !== undefined;
-    session.exitCode = await (hasOutputs ? withProtectedOutputs(start) : start());
+    session.exitCode = hasOutputs ? await withProtectedOutputs(start) : await start();
   });
 }
 
@@ -301,7 +306,7 @@ async function openSource(capability: AnyCapability, { options, files, session }
   const { terminal, sources } = session;
   const { effect } = capability;
   const digest = chooseDigestTiming(capability, options.output ?? '');
-  const source = await (files.length > 0 ? sources.files(files) : sources.main(effect !== 'changes', digest));
+  const source = files.length > 0 ? await sources.files(files) : await sources.main(effect !== 'changes', digest);
   if (permitsStaleReads(session) && source.store?.isKine === false) {
     source.store.permitStaleReads();
     terminal.warn('Possibly stale: this is read from one member, without a quorum.');
@@ -402,10 +407,14 @@ async function printAnswer(
   const text = writers[output]?.() ?? found.write(output);
   const isOnScreen = output === 'table' && options.out === undefined;
   try {
-    await (isOnScreen ? terminal.print(text) : deliver([text], invocation));
+    if (isOnScreen) {
+      await terminal.print(text);
+    } else {
+      await deliver([text], invocation);
+    }
   } catch (error) {
-    // A failed check takes precedence over a failed write. A pipeline can ignore or retry a command that ends with an error, and would miss
-    // the check.
+    // A failed check takes precedence over a failed write. A pipeline can ignore or retry a command that ends with an
+    // error, and would miss the check.
     if (!isFailed || !(error instanceof UsageError)) {
       throw error;
     }
@@ -446,7 +455,9 @@ async function deliver(
   }
   if (out === undefined || options.dryRun) {
     for await (const chunk of bytes()) {
-      await (out === undefined && terminal.write(chunk));
+      if (out === undefined) {
+        await terminal.write(chunk);
+      }
     }
     return isEmpty;
   }

@@ -3,6 +3,7 @@
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { AnyCapability } from '../capabilities/capability';
+import { presentItems } from '../core/base/collections';
 import { checkReplaceable } from '../core/base/partialFiles';
 import { declareOutput } from '../core/base/protectedOutputs';
 import { fullPath } from '../core/base/regularFile';
@@ -38,7 +39,7 @@ export async function checkOutputs(
   const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = process.env;
   const single = [cacert, cert, key, encryptionConfiguration, settings, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY];
   const isWriting = effect === 'writesFile';
-  const written = [...(isWriting ? ofType('file') : []), ...(out === undefined ? [] : [out])];
+  const written = presentItems([...(isWriting ? ofType('file') : []), out]);
   if (written.length === 0) {
     return;
   }

@@ -1,6 +1,6 @@
 /**
- * Completes commands, options, connections and keys. The script of a shell calls `etcdscope complete WORDS…`, which prints one completion
- * per line.
+ * Completes commands, options, connections and keys. The script of a shell calls `etcdscope complete WORDS…`, which
+ * prints one completion per line.
  */
 import type { Command } from 'commander';
 import { capabilities, capabilityNames } from '../capabilities';
@@ -14,8 +14,8 @@ import { readSettings } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /**
- * The script for each shell. It passes the words before the cursor, the last of which can be empty. If it gets no completions, the shell
- * completes file names.
+ * The script for each shell. It passes the words before the cursor, the last of which can be empty. If it gets no
+ * completions, the shell completes file names.
  */
 const scripts: Readonly<Record<string, string>> = {
   bash: `_etcdscope() {
@@ -73,7 +73,8 @@ export async function complete(
   definitions: Definitions,
   session: Session,
 ): Promise<void> {
-  const [before, last] = [words.slice(0, -1), (words.at(-1) ?? '').trim()];
+  const before = words.slice(0, -1);
+  const last = (words.at(-1) ?? '').trim();
   const { operands } = program.parseOptions(
     before.filter((word, at) => at < before.length - 1 || !word.startsWith('-')),
   );
@@ -82,7 +83,9 @@ export async function complete(
   const path: string[] = [];
   for (const word of operands) {
     const next = command.commands.find(each => each.name() === word);
-    path.push(...(next ? [word] : []));
+    if (next) {
+      path.push(word);
+    }
     command = next ?? command;
   }
   await definitions.get(command)?.();

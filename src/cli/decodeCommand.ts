@@ -40,7 +40,7 @@ export function defineDecode(program: Command, session: Session): void {
 
 async function decode(file: string, { output, showManagedFields }: DecodeOptions, session: Session): Promise<void> {
   const { terminal, signal } = session;
-  const input = await (file === pipeName ? terminal.readPipe(maxBytes, signal) : readRegularFile(file, maxBytes));
+  const input = file === pipeName ? await terminal.readPipe(maxBytes, signal) : await readRegularFile(file, maxBytes);
   if (!input?.length) {
     throw new UsageError('There is no value. Name a file, or use a pipe: etcdctl get KEY | etcdscope decode');
   }

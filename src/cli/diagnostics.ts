@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import type { RunContext, Sources } from '../capabilities/capability';
+import { presentItems } from '../core/base/collections';
 import { throwIfAborted } from '../core/base/errors';
 import { readLogin } from '../sources/etcdctl/givenCluster';
 import { passwordFor, readGivenForTunnel } from './etcdctlOptions';
@@ -22,7 +23,8 @@ export async function findAuditLog(paths: readonly string[], signal: AbortSignal
 }
 
 /**
- * Returns what the command line names. Without any: the pipe, this machine if it has a member, or the endpoints of etcdctl's variable.
+ * Returns what the command line names. Without any: the pipe, this machine if it has a member, or the endpoints of
+ * etcdctl's variable.
  * @throws UsageError if there is nothing.
  */
 export async function collectDiagnostics(paths: readonly string[], session: Session): Promise<Sources['diagnostics']> {
@@ -44,10 +46,12 @@ export async function collectDiagnostics(paths: readonly string[], session: Sess
   if (isDirect || connection.length + hosts.length > 0) {
     session.reviewSettings();
   }
-  const connections = await Promise.all([
-    ...connection.map(name => settingsConnection(name, options)),
-    ...(isDirect ? [flagConnection(options, signal)] : []),
-  ]);
+  const connections = await Promise.all(
+    presentItems([
+      ...connection.map(name => settingsConnection(name, options)),
+      isDirect && flagConnection(options, signal),
+    ]),
+  );
   const reached = connections.map(sourcesOfConnection);
   const { tls, username } =
     (connections.length === 1 && connections[0]) || readLogin(readGivenForTunnel(options), resolve);

@@ -120,7 +120,9 @@ function omit(given: GivenSettings, isOmitted: (name: SettingName, setting: Give
   return kept;
 }
 
-/** Returns the password for a connection. A password that was given together with a user name applies only to that user. */
+/**
+ * Returns the password for a connection. A password that was given together with a user name applies only to that user.
+ */
 export function passwordFor({ username }: { readonly username?: string }, options: EtcdctlOptions): string | undefined {
   const given = readUser(readGiven(options));
   return given.username === undefined || given.username === username ? given.password : options.password;

@@ -11,8 +11,8 @@ import { settingsConnection, usesDefaultEndpoint } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /**
- * Returns the backups that a command line names, and the cluster to compare them with, if it names one. A cluster that is down is no
- * error: that is when backups are needed.
+ * Returns the backups that a command line names, and the cluster to compare them with, if it names one. A cluster that
+ * is down is no error: that is when backups are needed.
  * @throws UsageError; EtcdscopeError if nothing but a cluster is named, and that cannot be reached.
  */
 export async function openNamedBackups(

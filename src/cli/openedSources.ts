@@ -64,7 +64,10 @@ export class OpenedSources {
     private readonly person: Person = {},
   ) {}
 
-  /** Opens what the options name: files, a connection of VS Code, the cluster that etcdctl would use, or else the member of this machine. */
+  /**
+   * Opens what the options name: files, a connection of VS Code, the cluster that etcdctl would use, or else the member
+   * of this machine.
+   */
   async main(isReadOnly: boolean, digest?: DigestTiming): Promise<Source> {
     const { connection = [], snapshot = [], wal = [] } = this.options;
     const files = [...wal, ...snapshot];
@@ -113,7 +116,10 @@ export class OpenedSources {
     }
   }
 
-  /** Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and logs that complete it. */
+  /**
+   * Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and
+   * logs that complete it.
+   */
   async named([name = '', ...others]: readonly string[]): Promise<Source> {
     if (name === clusterOfOptions || /^https?:\/\//.test(name)) {
       const options = name === clusterOfOptions ? this.options : { ...this.options, endpoints: name, discoverySrv: '' };
@@ -156,7 +162,10 @@ export class OpenedSources {
     });
   }
 
-  /** Returns the one file of a command without reading its keys; undefined if it is no plain database, or if there are other sources. */
+  /**
+   * Returns the one file of a command without reading its keys; undefined if it is no plain database, or if there are
+   * other sources.
+   */
   async plainSnapshot(files: readonly string[]): Promise<SnapshotFile | undefined> {
     const { connection = [], snapshot = [], wal = [] } = this.options;
     const [name, ...others] = [...files, ...snapshot];
@@ -243,7 +252,11 @@ export class OpenedSources {
   }
 
   private own(source: Source & { close(): unknown }): OpenedSource {
-    const close = async () => void (this.closers.delete(close) && (await source.close()));
+    const close = async () => {
+      if (this.closers.delete(close)) {
+        await source.close();
+      }
+    };
     this.closers.add(close);
     return { ...source, close };
   }
@@ -278,7 +291,10 @@ function keepInMemory(): NonNullable<RemoteTools['keeper']> {
   };
 }
 
-/** A password goes only to a member that its CA vouches for, and a change to no other address than the one that the user expects. */
+/**
+ * A password goes only to a member that its CA vouches for, and a change to no other address than the one that the user
+ * expects.
+ */
 function mayUseInstead(
   { endpoints: [endpoint = ''], tls }: Pick<ConnectionConfiguration, 'endpoints' | 'tls'>,
   username: string | undefined,

@@ -3,7 +3,9 @@ import type { PodApprover } from '../sources/tunnels/certificatePod';
 import { readSettings, type SourceOptions } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
 
-/** Returns what approves a Pod for the person who runs a command: `--create-pod`, or else their answer to a question. */
+/**
+ * Returns what approves a Pod for the person who runs a command: `--create-pod`, or else their answer to a question.
+ */
 export function terminalPodApprover(options: SourceOptions, terminal: Terminal, signal: AbortSignal): PodApprover {
   return {
     image: options.podImage,

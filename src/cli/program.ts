@@ -59,7 +59,10 @@ function addToList(value: string, list: string | undefined): string {
   return list === undefined ? value : `${list},${value}`;
 }
 
-/** After an empty variable without quotes, an option takes the next one for its value. That can be a password, which errors would quote. */
+/**
+ * After an empty variable without quotes, an option takes the next one for its value. That can be a password, which
+ * errors would quote.
+ */
 function refuseSwallowedOptions(program: Command): void {
   for (const option of program.options) {
     const values: readonly unknown[] = [program.getOptionValue(option.attributeName())].flat();

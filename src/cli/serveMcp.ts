@@ -11,6 +11,7 @@ import { type AgentHost, callTool, ToolError } from '../agents/callTool';
 import { toolDefinitions } from '../agents/toolList';
 import { optionName, sourceWords } from '../capabilities/commandText';
 import type { Source } from '../capabilities/source';
+import { presentItems } from '../core/base/collections';
 import { shellWord } from '../core/base/shellWord';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { connectionNamed } from '../sources/settings/connectionNamed';
@@ -69,7 +70,9 @@ export async function serveMcp(
   }
 }
 
-/** Returns the connections that the options name, or else those of VS Code. The settings are read again for each call. */
+/**
+ * Returns the connections that the options name, or else those of VS Code. The settings are read again for each call.
+ */
 async function createHost(
   session: Session,
   sources: OpenedSources,
@@ -80,7 +83,7 @@ async function createHost(
   await Promise.all(names.map(name => settingsConnection(name, options)));
   const files = filesOf(options);
   const isFromFlags = namesCluster(options);
-  const own = [...(isFromFlags ? [await flagConnection(options, session.signal)] : []), ...files];
+  const own = presentItems([isFromFlags && (await flagConnection(options, session.signal)), ...files]);
   const opened = new Map<string, Promise<{ readonly source: OpenedSource; readonly version: string }>>();
   const encryptions = new Map<string, ReturnType<Session['atRestOf']>>();
   const forget = (configuration: ConnectionConfiguration, source: Source) => {
@@ -111,7 +114,9 @@ async function createHost(
       return open(configuration, false);
     }
     // A denied read shows that a permission was removed, but nothing shows that one was added.
-    await (entry.source.readable?.knownParts && entry.source.readable.parts());
+    if (entry.source.readable?.knownParts) {
+      await entry.source.readable.parts();
+    }
     return entry.source;
   };
   const diagnosed = [...paths, ...(options.wal ?? []), ...(options.snapshot ?? [])];
@@ -147,7 +152,10 @@ async function createHost(
   };
 }
 
-/** Returns false if settings allow only the connections that they name, and none of those leads to the cluster of the options. */
+/**
+ * Returns false if settings allow only the connections that they name, and none of those leads to the cluster of the
+ * options.
+ */
 async function isFlagClusterAllowed(
   cluster: ConnectionConfiguration,
   files: readonly SettingsFile[],
@@ -164,7 +172,8 @@ function pathsOf({ file }: ConnectionConfiguration): readonly string[] {
 }
 
 /** The maximum number of files that are checked in a folder, and the depth of `member/snap/db` in a data directory. */
-const [maxChecked, maxDepth] = [500, 3];
+const maxChecked = 500;
+const maxDepth = 3;
 
 /** Returns a text that changes when a file does, or one of the files in a folder. */
 async function contentVersion(root: string): Promise<string> {

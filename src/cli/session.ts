@@ -19,7 +19,10 @@ import { Terminal, UsageError } from './terminal';
 /** The exit codes of the program. 130 is what shells report for Ctrl+C. */
 export const exitCodes = { good: 0, failed: 1, error: 2, interrupted: 130 } as const;
 
-/** The limit of listeners on the abort signal. Each concurrent read adds one, and Node.js prints a warning at more than ten. */
+/**
+ * The limit of listeners on the abort signal. Each concurrent read adds one, and Node.js prints a warning at more than
+ * ten.
+ */
 const maxListeners = 1000;
 
 const diagnoseHint = 'If etcd is down, etcdscope diagnose finds out why.';
@@ -49,7 +52,10 @@ export class Session {
   private isInterrupted = false;
   private areSettingsReviewed = false;
   readonly signal = this.controller.signal;
-  /** If the reader of the output exits, the command stops, unless it is changing a cluster: that would leave the change half done. */
+  /**
+   * If the reader of the output exits, the command stops, unless it is changing a cluster: that would leave the change
+   * half done.
+   */
   readonly terminal = new Terminal(() => this.isChanging || this.controller.abort());
   /** For ssh. It asks its own questions in the terminal. */
   readonly programs = {
@@ -83,7 +89,10 @@ export class Session {
     return this.opened;
   }
 
-  /** Names the settings of etcdctl that have no effect, once. Call it before a cluster is opened. @throws SettingError for one that is refused. */
+  /**
+   * Names the settings of etcdctl that have no effect, once. Call it before a cluster is opened.
+   * @throws SettingError for one that is refused.
+   */
   reviewSettings(): void {
     if (!this.areSettingsReviewed) {
       reviewOptions(this.options).forEach(this.terminal.warn);

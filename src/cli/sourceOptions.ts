@@ -1,4 +1,7 @@
-/** Turns the options and variables of a command into connections. Their names are those of etcdctl (etcdctl/ctlv3/ctl.go). */
+/**
+ * Turns the options and variables of a command into connections. Their names are those of etcdctl
+ * (etcdctl/ctlv3/ctl.go).
+ */
 
 import { resolve } from 'node:path';
 import { parseEndpoints } from '../core/etcd/endpoint';
@@ -49,7 +52,10 @@ export function namesCluster({ endpoints, discoverySrv, ssh, kubeContext }: Sour
   return (endpoints ?? discoverySrv ?? ssh ?? kubeContext) !== undefined;
 }
 
-/** Returns the context of kubectl to connect through, if any. @throws UsageError if one is required, and none is set. */
+/**
+ * Returns the context of kubectl to connect through, if any.
+ * @throws UsageError if one is required, and none is set.
+ */
 export async function chooseContext(options: SourceOptions, signal: AbortSignal): Promise<string | undefined> {
   if (!options.usesKubectl || namesCluster(options)) {
     return options.kubeContext;
@@ -96,8 +102,8 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
 const maxDetection = 1500;
 
 /**
- * Returns unencrypted endpoints as `https` if the first one that answers uses TLS. etcd logs plaintext on such a port as a fault, which a
- * diagnosis would then report.
+ * Returns unencrypted endpoints as `https` if the first one that answers uses TLS. etcd logs plaintext on such a port
+ * as a fault, which a diagnosis would then report.
  */
 async function withDetectedScheme(endpoints: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
   const { detectTls } = await import('../core/etcd');
@@ -115,7 +121,9 @@ export function hasEndpoints(options: SourceOptions): boolean {
   return (endpoints ?? discoverySrv) !== undefined;
 }
 
-/** Returns true if neither an option nor a variable says where the cluster is, or with which certificates it is reached. */
+/**
+ * Returns true if neither an option nor a variable says where the cluster is, or with which certificates it is reached.
+ */
 export function usesDefaultEndpoint(options: SourceOptions): boolean {
   const isGiven = hasEndpoints(options) || findTlsSetting(readGiven(options)) !== undefined;
   return !isGiven && !namesCluster(options) && !options.usesKubectl;

@@ -25,7 +25,10 @@ export class Terminal {
     process.stderr.on('error', () => undefined);
   }
 
-  /** The width and the colors of reports (see no-color.org). In a pipe, lines are not wrapped, so that `grep` finds whole sentences. */
+  /**
+   * The width and the colors of reports (see no-color.org). In a pipe, lines are not wrapped, so that `grep` finds
+   * whole sentences.
+   */
   get text(): TextOptions {
     const { env, stdout } = process;
     const columns = Number(env.COLUMNS) || (stdout.isTTY ? stdout.columns : 0);
@@ -64,7 +67,8 @@ export class Terminal {
    */
   progress(title: string, share: number): void {
     if (process.stderr.isTTY && Date.now() - this.progressAt >= progressInterval) {
-      [this.progressAt, this.hasProgress] = [Date.now(), true];
+      this.progressAt = Date.now();
+      this.hasProgress = true;
       process.stderr.write(`\r${title}: ${Math.floor(100 * share)}%\x1b[K`);
     }
   }
