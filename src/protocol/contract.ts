@@ -1,8 +1,8 @@
 import type { Shape, ShapeType } from '../core/base/shape';
 
 /**
- * Carries only a type. A page can trust the messages of the extension. Messages from a page are checked when they arrive,
- * because a page displays untrusted text.
+ * Carries only a type. A page can trust the messages of the extension. Messages from a page are checked when they
+ * arrive, because a page displays untrusted text.
  */
 export interface Unchecked<T> {
   readonly type?: T;

@@ -19,7 +19,10 @@ export interface HostClientOptions<C extends Contract> {
 
 type Answer = Exclude<MessageToPanel, { readonly type: 'event' }>;
 
-/** The page's side of the connection to the extension: sends requests and events, and handles the events that it receives. */
+/**
+ * The page's side of the connection to the extension: sends requests and events, and handles the events that it
+ * receives.
+ */
 export class HostClient<C extends Contract> {
   private readonly pending = new Map<string, (answer: Answer) => void>();
   /**

@@ -42,7 +42,9 @@ export class SampleHistory {
     this.members = members.map(({ key, name, series }) => ({ key, name, series: seriesOf(each => [...series[each]]) }));
   }
 
-  /** Adds a new sample. If it is not newer than the last one, because the clock was set back, the history starts again. */
+  /**
+   * Adds a new sample. If it is not newer than the last one, because the clock was set back, the history starts again.
+   */
   add(sample: SampleView): void {
     if (this.lastTime !== undefined && sample.time <= this.lastTime) {
       this.times = [];

@@ -1,6 +1,6 @@
 /**
- * The messages of the table of a directory. The extension keeps the rows, their order and the selection. The page draws the rows on
- * screen, and names a row only by its id.
+ * The messages of the table of a directory. The extension keeps the rows, their order and the selection. The page draws
+ * the rows on screen, and names a row only by its id.
  */
 
 import { count, flag, nothing, oneOf, record, type Shape, type ShapeType, text } from '../core/base/shape';
@@ -30,7 +30,10 @@ export interface TableColumnView {
   readonly isSortable: boolean;
 }
 
-/** A part of the list. Rows are numbered from `first`, which changes so that the row at the top of the screen keeps its number. */
+/**
+ * A part of the list. Rows are numbered from `first`, which changes so that the row at the top of the screen keeps its
+ * number.
+ */
 export interface TableRowsView {
   /** Changes with the directory, the filter and the order. */
   readonly generation: number;

@@ -1,4 +1,7 @@
-/** The messages of the watch panel. Rows describe changes in words. Only the put bar gets a whole value, if it is not secret. */
+/**
+ * The messages of the watch panel. Rows describe changes in words. Only the put bar gets a whole value, if it is not
+ * secret.
+ */
 
 import { count, flag, nothing, oneOf, optional, record, type ShapeType, text } from '../core/base/shape';
 import { contract, type StartData, unchecked } from './contract';
@@ -47,7 +50,9 @@ export interface EventView {
   readonly words: string;
   /** The client that wrote the object, according to the object. */
   readonly by: string;
-  /** True if the event was read from history. The time of the change is unknown then, because etcd does not store it. */
+  /**
+   * True if the event was read from history. The time of the change is unknown then, because etcd does not store it.
+   */
   readonly isEarlier: boolean;
   /** About when an earlier event happened, if that is known. */
   readonly estimate?: string;
