@@ -1,6 +1,7 @@
 /**
- * Every command, with its title and its places in menus. `npm run generate:manifest` writes them to package.json and package.nls.json. Only
- * All Tasks… loads this list; the rest of the extension imports only its type. paletteList.ts selects the commands of the Command Palette.
+ * Every command, with its title and its places in menus. `npm run generate:manifest` writes them to package.json and
+ * package.nls.json. Only All Tasks… loads this list; the rest of the extension imports only its type. paletteList.ts
+ * selects the commands of the Command Palette.
  */
 import { contextKeys as context } from './ids';
 import {

@@ -8,7 +8,10 @@ type InternalCommand = 'compareField' | 'editEntry' | 'loadMore' | 'repair' | 'r
 /** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
 export type CommandName = keyof typeof commandList | InternalCommand;
 
-/** The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. Only its type knows the names, so it cannot be enumerated. */
+/**
+ * The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. Only its type knows the names, so it
+ * cannot be enumerated.
+ */
 export const commands = new Proxy({}, { get: (_, name) => `etcdscope.${String(name)}` }) as {
   readonly [Name in CommandName]: `etcdscope.${Name}`;
 };

@@ -66,7 +66,10 @@ interface Manifest {
   readonly contributes: object;
 }
 
-/** Returns the content of package.json with the current commands, panels and tools for agents. Everything else in it is written by hand. */
+/**
+ * Returns the content of package.json with the current commands, panels and tools for agents. Everything else in it is
+ * written by hand.
+ */
 export async function generateManifest(manifest: Manifest): Promise<Manifest> {
   const languageModelTools = (await toolDefinitions()).map(({ name, title, description, inputSchema }) => ({
     name,

@@ -1,11 +1,17 @@
-/** The names that package.json and the code must agree on, defined only here. A test compares this file with package.json. */
+/**
+ * The names that package.json and the code must agree on, defined only here. A test compares this file with
+ * package.json.
+ */
 
 export const extensionId = 'etcdscope.etcdscope';
 
 /** Scheme of the file system in which every key is a file. */
 export const keyScheme = 'etcd';
 
-/** The source of the problems that Kubernetes would have with an object. Those that prevent a save have {@link keyScheme}. */
+/**
+ * The source of the problems that Kubernetes would have with an object. Those that prevent a save have
+ * {@link keyScheme}.
+ */
 export const kubernetesSource = 'Kubernetes';
 
 /** Scheme of the read-only documents that show what replacements in values change. */

@@ -9,7 +9,10 @@ export interface CommandEntry {
   readonly category?: string;
   /** The name of one of VS Code's icons. */
   readonly icon?: string;
-  /** The conditions under which All Tasks… offers the command, and the Command Palette if paletteList.ts has it: by default always, with `false` never. */
+  /**
+   * The conditions under which All Tasks… offers the command, and the Command Palette if paletteList.ts has it: by
+   * default always, with `false` never.
+   */
   readonly palette?: false | readonly string[];
   /** A capability that reads and requires no input. The command then needs no code: it shows the report in a tab. */
   readonly capability?: CapabilityName;
@@ -90,8 +93,9 @@ export const member = placeInPage(panels.pages, 'member', 'isWritable');
 export const watchedEvent = placeInPage(panels.watch, 'event');
 
 /**
- * Returns the place in the menu of a table for an entry in the menu of the tree; undefined if no row of a key has that entry. The page gives
- * its rows the context that those of the tree have, so the conditions and the submenus are the same.
+ * Returns the place in the menu of a table for an entry in the menu of the tree; undefined if no row of a key has that
+ * entry. The page gives its rows the context that those of the tree have, so the conditions and the submenus are the
+ * same.
  */
 export function findPlaceInTable({ menu, group, conditions }: MenuPlace): MenuPlace | undefined {
   const ofTree = keyspace.row(group);

@@ -21,8 +21,9 @@ export const inPalette: readonly CommandName[] = [
 ];
 
 /**
- * Search words for users who do not know the title of a command. VS Code searches only titles, and uses the same title in the palette and
- * in menus. So the palette gets an alias of the command, whose title is the original one followed by these words.
+ * Search words for users who do not know the title of a command. VS Code searches only titles, and uses the same title
+ * in the palette and in menus. So the palette gets an alias of the command, whose title is the original one followed by
+ * these words.
  */
 export const userWords: Readonly<Partial<Record<CommandName, string>>> = {
   allTasks: 'leases, users, compact, defragment, upgrade, import, export',
