@@ -6,6 +6,7 @@ import { agentsMayUse } from '../../agents/agentAccess';
 import { type AgentHost, callTool, ToolError } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
 import type { Source } from '../../capabilities/source';
+import { presentItems } from '../../core/base/collections';
 import { throwUnless } from '../../core/base/errors';
 import { findProgram, foldersOnPath } from '../../core/base/findProgram';
 import { isRecord } from '../../core/base/isRecord';
@@ -107,7 +108,10 @@ async function commandFor(
 ): Promise<readonly [string, string]> {
   const launcher = await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath);
   const file = configuration.file ? undefined : await findSettingsFile(services.storageUri.fsPath);
-  const options = [...sourceWords(configuration, true), ...(file ? [`--settings=${shellWord(file)}`] : [])];
+  const options = presentItems([
+    ...sourceWords(configuration, true),
+    file ? `--settings=${shellWord(file)}` : undefined,
+  ]);
   return [`${withoutPathConversion(shellOf(vscode.env.shell))}node ${shellWord(launcher)}`, options.join(' ')];
 }
 
@@ -119,7 +123,8 @@ export async function copyAsCommand(services: AgentServices, row: unknown): Prom
     void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
     return;
   }
-  const [key, at] = 'prefix' in target ? [target.prefix] : [target.key, target.revision];
+  const key = 'prefix' in target ? target.prefix : target.key;
+  const at = 'prefix' in target ? undefined : target.revision;
   const revision = at ?? services.connections.find(target.connectionId)?.browsedRevision;
   const past = revision === undefined ? '' : ` --at=${revision}`;
   const [program, source] = await commandFor(services, configuration);
@@ -190,23 +195,27 @@ async function etcdctlItems(
   ];
 }
 
-/** Adds the MCP server to `.mcp.json` of the workspace, as an edit that the user saves. Without a folder, the entry opens as a new document. */
+/**
+ * Adds the MCP server to `.mcp.json` of the workspace, as an edit that the user saves. Without a folder, the entry
+ * opens as a new document.
+ */
 export async function addToAgents(services: AgentServices): Promise<void> {
   const title = l10n.t('Add to Agents');
   const all = services.connections.all.map(({ configuration }) => configuration);
   // Connections with a password are omitted, because the MCP server can neither read the secret storage nor ask for it.
   const usable = all.filter(each => isForAgents(each) && each.username === undefined);
   const chosen = await showQuickPick(
-    [
-      ...(usable.some(({ file }) => !file)
-        ? [{ label: l10n.t('All Connections'), description: l10n.t('except production, until you allow it') }]
-        : []),
+    presentItems([
+      usable.some(({ file }) => !file) && {
+        label: l10n.t('All Connections'),
+        description: l10n.t('except production, until you allow it'),
+      },
       ...usable.map(each => ({
         label: shortened(each.name),
         description: each.file ? l10n.t('no access to a cluster') : '',
         each,
       })),
-    ],
+    ]),
     {
       title,
       placeHolder:
@@ -220,12 +229,12 @@ export async function addToAgents(services: AgentServices): Promise<void> {
   }
   const configuration = 'each' in chosen ? chosen.each : undefined;
   const file = await findSettingsFile(services.storageUri.fsPath);
-  const args = [
+  const args = presentItems([
     await writeLauncher(services.extensionUri.fsPath, services.storageUri.fsPath),
     'mcp',
     ...(configuration ? sourceWords(configuration, true, word => word) : []),
-    ...(file && !configuration?.file ? [`--settings=${file}`] : []),
-  ];
+    file && !configuration?.file ? `--settings=${file}` : undefined,
+  ]);
   const document = await configurationDocument();
   const text = document.getText();
   const errors: ParseError[] = [];

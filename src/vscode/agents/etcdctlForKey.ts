@@ -1,11 +1,13 @@
 /**
- * Writes etcdctl commands for one key. A key with quotes must not become several arguments: `etcdctl del` also takes the end of a range.
- * PowerShell before 7.3 passes quotes to programs without escaping them (about_Parsing, "Passing arguments that contain quote characters").
- * So arguments are only used for what the shell passes on unchanged. Everything else goes through the standard input of `etcdctl txn`.
+ * Writes etcdctl commands for one key. A key with quotes must not become several arguments: `etcdctl del` also takes
+ * the end of a range. PowerShell before 7.3 passes quotes to programs without escaping them (about_Parsing, "Passing
+ * arguments that contain quote characters"). So arguments are only used for what the shell passes on unchanged.
+ * Everything else goes through the standard input of `etcdctl txn`.
  */
 
 import { win32 } from 'node:path';
 import { textFromBytes } from '../../core/base/bytes';
+import { presentItems } from '../../core/base/collections';
 import { visible } from '../../core/base/visible';
 import { etcdctlStart, type ReachedBy } from '../../report/etcdctlCommand';
 
@@ -62,7 +64,8 @@ export function etcdctlForKey(
   if (words !== undefined && !isFromFile) {
     return `${etcdctl} ${words}`;
   }
-  // For a user, etcdctl reads the password from its standard input, and would send the first line of anything else to the server.
+  // For a user, etcdctl reads the password from its standard input, and would send the first line of anything else to
+  // the server.
   if (verb === 'watch' || connection.username !== undefined) {
     return undefined;
   }
@@ -70,7 +73,7 @@ export function etcdctlForKey(
     return words !== undefined && hasPrintf ? `${etcdctl} ${words} < FILE` : undefined;
   }
   // An empty line each ends the conditions, the requests, and the requests for unmet conditions.
-  const operands = [key, ...(value ? [value] : [])].map(transactionWord);
+  const operands = presentItems([key, value]).map(transactionWord);
   const lines = ["''", `'${requestOf(command)} -- ${operands.join(' ')}'`, "''", "''"];
   if (hasPrintf) {
     return `printf '%s\\n' ${lines.join(' ')} | ${etcdctl} txn`;
@@ -86,16 +89,16 @@ function requestOf({ verb, isPrefix }: KeyCommand): string {
 function argumentsOf(command: KeyCommand, shell: Shell): string | undefined {
   const { verb, key, value } = command;
   const inBash = (bytes: Uint8Array, special: RegExp) => (shell === 'bash' ? bashWord(bytes, special) : undefined);
-  const words = [
-    // Double quotes in a key are always escaped, because somebody could paste the command into PowerShell.
-    commonWord(key) ?? inBash(key, /['‘’‚‛"&|<>^]/),
-    ...(value ? [commonWord(value) ?? inBash(value, /['‘’‚‛]/)] : []),
-  ];
+  // Double quotes in a key are always escaped, because somebody could paste the command into PowerShell.
+  const words = [commonWord(key) ?? inBash(key, /['‘’‚‛"&|<>^]/)];
+  if (value) {
+    words.push(commonWord(value) ?? inBash(value, /['‘’‚‛]/));
+  }
   const hasHyphen = [key, value].some(bytes => bytes?.[0] === hyphen);
   // `watch` runs what follows `--` as a command.
   return words.includes(undefined) || (hasHyphen && verb === 'watch')
     ? undefined
-    : [requestOf(command), ...(hasHyphen ? ['--'] : []), ...words].join(' ');
+    : presentItems([requestOf(command), hasHyphen && '--', ...words]).join(' ');
 }
 
 /** Returns text as an argument that is the same in every shell, and also if `etcdctl` is a batch file. */
@@ -117,7 +120,10 @@ function bashWord(bytes: Uint8Array, special: RegExp): string | undefined {
   return bytes.includes(0) ? undefined : `$'${escaped(bytes, byte => `\\${byte.toString(8).padStart(3, '0')}`)}'`;
 }
 
-/** Returns bytes as a Go string, as etcdctl reads it (`argify` in etcdctl/ctlv3/command/util.go), without characters that a shell obeys. */
+/**
+ * Returns bytes as a Go string, as etcdctl reads it (`argify` in etcdctl/ctlv3/command/util.go), without characters
+ * that a shell obeys.
+ */
 function transactionWord(bytes: Uint8Array): string {
   return `"${escaped(bytes, byte => `\\x${byte.toString(16).padStart(2, '0')}`)}"`;
 }

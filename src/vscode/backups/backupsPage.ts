@@ -28,7 +28,9 @@ const { title } = checkBackupsCapability;
 
 type CheckedBackups = AnswerOf<typeof checkBackupsCapability>;
 
-/** Lists the backups of a cluster, from the location in its connection or from its own records, and checks the newest. */
+/**
+ * Lists the backups of a cluster, from the location in its connection or from its own records, and checks the newest.
+ */
 export function backupsPage(services: SnapshotServices): ReportKind<CheckedBackups, BackupsButton> {
   return {
     title,

@@ -3,8 +3,8 @@ import { makeTemporaryFolder, type TemporaryFolder } from '../../sources/files/t
 import { startGuard } from '../../sources/tunnels/programs';
 
 /**
- * Creates a temporary folder that is deleted as soon as this process ends, also if it is killed. The process that works in the folder ends
- * first, see `noteProcess`.
+ * Creates a temporary folder that is deleted as soon as this process ends, also if it is killed. The process that works
+ * in the folder ends first, see `noteProcess`.
  * @param guard The path of the built `folderGuard.ts`.
  */
 export async function guardedFolder(guard: string): Promise<TemporaryFolder> {

@@ -20,8 +20,9 @@ import { chooseSnapshot } from './snapshotCommands';
 import type { SnapshotServices } from './snapshotEntry';
 
 /**
- * Restores a snapshot into a temporary folder and starts a member with it, to look around with any tool. The member runs in a
- * terminal: it ends, and its folder is deleted, when the user closes the terminal or the window, or when the extension host ends.
+ * Restores a snapshot into a temporary folder and starts a member with it, to look around with any tool. The member
+ * runs in a terminal: it ends, and its folder is deleted, when the user closes the terminal or the window, or when the
+ * extension host ends.
  */
 export async function startLocalMember(services: SnapshotServices, target: unknown): Promise<void> {
   const title = l10n.t('Start Local Member');

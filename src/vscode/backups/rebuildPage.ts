@@ -36,8 +36,8 @@ type Question = Exclude<RebuildButton['id'], 'write' | 'plan'>;
 const { title } = rebuildCapability;
 
 /**
- * Shows what a snapshot would have before it is written, and what it has afterwards. The target is a file in the view with an optional
- * `revision`, or has the `paths` to begin with.
+ * Shows what a snapshot would have before it is written, and what it has afterwards. The target is a file in the view
+ * with an optional `revision`, or has the `paths` to begin with.
  */
 export function rebuildPage(services: SnapshotServices): ReportKind<Shown, RebuildButton> {
   const questions: Readonly<Record<Question, (shown: Shown) => Promise<Request | undefined>>> = {

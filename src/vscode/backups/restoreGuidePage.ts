@@ -45,7 +45,9 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   return { configuration, content: await runInWindow(services, restoreGuideCapability, source, input, progress) };
 }
 
-/** Returns an object without a connection if no member answers any more, and undefined if the user closes the question. */
+/**
+ * Returns an object without a connection if no member answers any more, and undefined if the user closes the question.
+ */
 async function chooseCluster(
   services: SnapshotServices,
   title: string,

@@ -42,7 +42,9 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
   await vscode.commands.executeCommand(`${views.keyspace}.focus`);
   await openSnapshots.add(entry);
   await connections.connect(connectionId);
-  await (isIncident
-    ? vscode.commands.executeCommand(commands.showHistory, { connectionId })
-    : vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId }));
+  if (isIncident) {
+    await vscode.commands.executeCommand(commands.showHistory, { connectionId });
+  } else {
+    await vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId });
+  }
 }

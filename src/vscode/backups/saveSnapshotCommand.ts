@@ -73,7 +73,10 @@ export async function save(services: Services, target: unknown): Promise<void> {
   await showResult(saved);
 }
 
-/** Resolves if a save was stopped to protect the quota, and the user wants to save anyway. @throws any other error; `cancelled`. */
+/**
+ * Resolves if a save was stopped to protect the quota, and the user wants to save anyway.
+ * @throws any other error; `cancelled`.
+ */
 async function confirmQuotaRisk({ connections }: Services, error: unknown): Promise<void> {
   if (!hasCode(error, 'snapshot.notSaved') || error.facts.reason !== 'nearQuota') {
     throw error;
@@ -85,8 +88,8 @@ async function confirmQuotaRisk({ connections }: Services, error: unknown): Prom
 }
 
 /**
- * Returns the leader. Without a quorum, lets the user choose among the members that answer, because the latest writes can
- * be missing from all of them. Also if their data differs, because the majority is not always right.
+ * Returns the leader. Without a quorum, lets the user choose among the members that answer, because the latest writes
+ * can be missing from all of them. Also if their data differs, because the majority is not always right.
  */
 async function chooseMember(
   facts: ClusterFacts,

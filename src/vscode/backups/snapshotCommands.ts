@@ -30,7 +30,10 @@ import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 /** The maximum number of files that one command opens, from a selection in the Explorer or a drop. */
 const maxFiles = 10;
 
-/** Opens the files from the Explorer or a drop, or the one that the user chooses. Returns true if all of them could be opened. */
+/**
+ * Opens the files from the Explorer or a drop, or the one that the user chooses. Returns true if all of them could be
+ * opened.
+ */
 export async function open(services: SnapshotServices, file: unknown, files: unknown): Promise<boolean> {
   const given = urisOf(file, files);
   const chosen = given.length > 0 ? given : [await chooseFile(services.memory)].filter(uri => uri !== undefined);
@@ -156,8 +159,8 @@ export async function reopen(services: SnapshotServices, target: unknown): Promi
 }
 
 /**
- * Throws if the file is not readable. It is checked before the connection is closed, because the data that is still open would be
- * lost.
+ * Throws if the file is not readable. It is checked before the connection is closed, because the data that is still
+ * open would be lost.
  */
 async function requireFile(path: string): Promise<void> {
   try {
@@ -196,7 +199,10 @@ export async function chooseSnapshot(
   );
 }
 
-/** Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them together. */
+/**
+ * Says that a full backup is not the newest state if there are incremental ones after it, and offers to open them
+ * together.
+ */
 async function offerLaterChanges(path: string): Promise<void> {
   const parts = (parsePart(path) && (await findStore(dirname(path))))?.parts ?? [];
   const isItsEnd = (end: BackupPart) => !end.isFull && chooseParts({ parts, end })[0]?.path === path;

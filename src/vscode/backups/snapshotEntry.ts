@@ -16,8 +16,8 @@ export function snapshotEntry(path: string, takenNames: readonly string[], log?:
 }
 
 /**
- * Returns the file name. It is preceded by the folder if the name is already used, and by the data directory for the file of a
- * member (`DIR/member/snap/db`).
+ * Returns the file name. It is preceded by the folder if the name is already used, and by the data directory for the
+ * file of a member (`DIR/member/snap/db`).
  */
 function nameOf(path: string, takenNames: readonly string[]): string {
   const name = basename(path);

@@ -23,7 +23,10 @@ interface FileStatus {
   readonly modifiedAt: number | undefined;
 }
 
-/** Reads a complete snapshot file and shows its Overview. The file is that of a row or of the Explorer, or the one that the user picks. */
+/**
+ * Reads a complete snapshot file and shows its Overview. The file is that of a row or of the Explorer, or the one that
+ * the user picks.
+ */
 export async function statusReportKind(
   services: SnapshotServices,
 ): Promise<ReportKind<FileStatus, PlainButton<'incident'>>> {

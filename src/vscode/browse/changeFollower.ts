@@ -14,8 +14,8 @@ export interface ChangeFollowerOptions {
 }
 
 /**
- * Applies the writes of this window to the loaded levels, one after another for each connection. Unlike the events of a watch, they
- * are without a revision and can be ranges, so that the counts must be read again.
+ * Applies the writes of this window to the loaded levels, one after another for each connection. Unlike the events of a
+ * watch, they are without a revision and can be ranges, so that the counts must be read again.
  */
 export class ChangeFollower {
   private readonly waiting = new WeakMap<
@@ -81,7 +81,10 @@ export class ChangeFollower {
   }
 }
 
-/** Returns the directories that contain all of the changed keys, outermost first. Only the level of the last one may not be loaded. */
+/**
+ * Returns the directories that contain all of the changed keys, outermost first. Only the level of the last one may not
+ * be loaded.
+ */
 function directoriesAround(tree: ConnectionTree, { key, rangeEnd = nextKey(key) }: KeyRange): PrefixNode[] {
   const path: PrefixNode[] = [];
   for (let level = tree.loadedLevel(tree.root); level; ) {
@@ -110,8 +113,8 @@ async function isOnlyUpdated(
 }
 
 /**
- * Updates the counts of a row and of those above it in a single call. If one of them no longer contains a key, the level that
- * shows it must be listed again.
+ * Updates the counts of a row and of those above it in a single call. If one of them no longer contains a key, the
+ * level that shows it must be listed again.
  *
  * @param path The directories, from the outermost to the innermost.
  * @param shown The row that must be updated in any case: one of the directories, or the connection.

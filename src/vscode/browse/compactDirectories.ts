@@ -5,16 +5,19 @@ import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keys
 /** Maximum number of directories in a level that are compacted. A level with more directories is shown unchanged. */
 const maxDirectories = 8;
 
-/** Maximum number of segments that are added to a row. Each requires two ranges, and all ranges of a level share one transaction. */
+/**
+ * Maximum number of segments that are added to a row. Each requires two ranges, and all ranges of a level share one
+ * transaction.
+ */
 const maxSegments = Math.floor(maxRangesTogether / (2 * maxDirectories));
 
 /**
- * Returns, for each directory, the deepest directory below it that contains all its keys, if nothing else is on the way there:
- * `/` becomes `/registry/` in the etcd of a Kubernetes cluster. Other directories are returned unchanged.
+ * Returns, for each directory, the deepest directory below it that contains all its keys, if nothing else is on the way
+ * there: `/` becomes `/registry/` in the etcd of a Kubernetes cluster. Other directories are returned unchanged.
  *
- * Takes two calls, regardless of the depth: the first key determines the candidates, and a transaction of counts shows if there
- * are other keys beside them. These ranges do not overlap, so the server traverses no more of its index than for a single count
- * of the whole level.
+ * Takes two calls, regardless of the depth: the first key determines the candidates, and a transaction of counts shows
+ * if there are other keys beside them. These ranges do not overlap, so the server traverses no more of its index than
+ * for a single count of the whole level.
  * @throws whatever the reader throws.
  */
 export async function compactDirectories(
@@ -62,7 +65,10 @@ function chainOf(directory: Uint8Array, key: Uint8Array | undefined, delimiters:
   return chain;
 }
 
-/** Returns the ranges in `outer` before and after its directory `inner`. The first one includes the key that is equal to `outer`. */
+/**
+ * Returns the ranges in `outer` before and after its directory `inner`. The first one includes the key that is equal to
+ * `outer`.
+ */
 function beside(outer: Uint8Array, inner: Uint8Array): RangeRequest[] {
   return [
     { key: outer, rangeEnd: inner, countOnly: true },

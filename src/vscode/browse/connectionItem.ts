@@ -1,13 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
 import { nameText, numberText } from '../../report/messageText';
 import { type Connection, isKine, isReadOnly } from '../shared/connections/connection';
 import { type ConnectionNode, nodeId } from './treeNode';
 
 /**
- * Returns the row of a connection, with its name, its marks and its state. Its tooltip is made when it is needed. A problem comes
- * first, because a narrow view cuts off the end.
+ * Returns the row of a connection, with its name, its marks and its state. Its tooltip is made when it is needed. A
+ * problem comes first, because a narrow view cuts off the end.
  * @param problem That of a connected cluster, in a few words.
  */
 export function connectionItem(node: ConnectionNode, connection: Connection, problem?: string): vscode.TreeItem {
@@ -19,19 +20,21 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
   const text = problem ?? stateText(connection);
   marks.splice(problem || state.kind === 'failed' ? 0 : marks.length, 0, text);
   const way = wayText(configuration);
-  marks.push(...(way ? [l10n.t('through {0}', way)] : []));
+  if (way) {
+    marks.push(l10n.t('through {0}', way));
+  }
   item.description = marks.join(' · ');
   // package.json matches these tokens with `viewItem`.
-  item.contextValue = [
+  item.contextValue = presentItems([
     'connection',
     'live',
     state.kind,
-    ...(isWritable(connection) ? ['writable'] : []),
-    ...(isKine(connection) ? ['kine'] : []),
-    ...(browsedRevision === undefined ? [] : ['past']),
-    ...(way ? ['tunneled'] : []),
-    ...(configuration.production ? ['production'] : []),
-  ].join(' ');
+    isWritable(connection) && 'writable',
+    isKine(connection) && 'kine',
+    browsedRevision !== undefined && 'past',
+    way ? 'tunneled' : undefined,
+    configuration.production && 'production',
+  ]).join(' ');
   item.accessibilityInformation = { label: [configuration.name, l10n.t('connection'), ...marks].join(', ') };
   return item;
 }
@@ -88,7 +91,10 @@ const stateIcons = {
   past: 'history',
 } as const;
 
-/** The icon shows the state, so that it can be recognized without colors. Without a problem, it has the color that the user selected. */
+/**
+ * The icon shows the state, so that it can be recognized without colors. Without a problem, it has the color that the
+ * user selected.
+ */
 function iconOf({ color }: ConnectionConfiguration, state: keyof typeof stateIcons): vscode.ThemeIcon {
   const themeColor = state === 'failed' || state === 'outage' ? 'list.errorForeground' : color && `charts.${color}`;
   return new vscode.ThemeIcon(stateIcons[state], themeColor ? new vscode.ThemeColor(themeColor) : undefined);

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import { wayText } from '../../report/connectionConfiguration';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
 import { kineSentence } from '../../report/kineSentence';
@@ -8,7 +9,10 @@ import { type Connection, type Connections, isKine } from '../shared/connections
 import { appendPlainText } from '../shared/dialogs/inertText';
 import { stateText } from './connectionItem';
 
-/** Returns the tooltip of a connection. Names and endpoints are user input, so they are shown as plain text, never as Markdown. */
+/**
+ * Returns the tooltip of a connection. Names and endpoints are user input, so they are shown as plain text, never as
+ * Markdown.
+ */
 export function connectionTooltip(
   connection: Connection,
   connections: Pick<Connections, 'all'>,
@@ -26,28 +30,24 @@ export function connectionTooltip(
   // As code, otherwise each endpoint would become a link to a page that etcd does not have.
   tooltip.appendCodeblock(configuration.endpoints.join('\n'), 'text');
   const way = wayText(configuration);
-  const notes = [
-    ...(way ? [l10n.t('Through {0}. Commands to copy are for the other end, not for this machine.', way)] : []),
-    ...(condition && condition.unreachable.length > 0
-      ? [l10n.t('Members that are not reachable: {0}', shortened(condition.unreachable.join(', ')))]
-      : []),
-    ...(isKine(connection) ? [kineSentence(configuration.name)] : []),
+  const notes = presentItems([
+    way ? l10n.t('Through {0}. Commands to copy are for the other end, not for this machine.', way) : undefined,
+    condition &&
+      condition.unreachable.length > 0 &&
+      l10n.t('Members that are not reachable: {0}', shortened(condition.unreachable.join(', '))),
+    isKine(connection) && kineSentence(configuration.name),
     ...pastNote(browsedRevision),
-    ...(configuration.label ? [l10n.t('Label: {0}', configuration.label)] : []),
-    ...(configuration.username ? [l10n.t('User: {0}', configuration.username)] : []),
-    ...(configuration.production
-      ? [l10n.t('Production: deletions, restores and maintenance require typed confirmation.')]
-      : []),
-    ...(configuration.readOnly ? [l10n.t('Read-only: every write is refused.')] : []),
-    ...(configuration.protectedBy
-      ? [
-          l10n.t(
-            "This protection comes from the connection '{0}', which leads to the same cluster.",
-            configuration.protectedBy,
-          ),
-        ]
-      : []),
-  ];
+    configuration.label ? l10n.t('Label: {0}', configuration.label) : undefined,
+    configuration.username ? l10n.t('User: {0}', configuration.username) : undefined,
+    configuration.production && l10n.t('Production: deletions, restores and maintenance require typed confirmation.'),
+    configuration.readOnly && l10n.t('Read-only: every write is refused.'),
+    configuration.protectedBy
+      ? l10n.t(
+          "This protection comes from the connection '{0}', which leads to the same cluster.",
+          configuration.protectedBy,
+        )
+      : undefined,
+  ]);
   for (const note of notes) {
     appendPlainText(tooltip.appendMarkdown('\n\n'), note);
   }

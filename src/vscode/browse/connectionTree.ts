@@ -1,9 +1,10 @@
 /**
- * The loaded part of a connection's keyspace: levels with their rows and cursors. It exists while the connection is connected.
- * When it is disposed, pending operations fail with `cancelled`.
+ * The loaded part of a connection's keyspace: levels with their rows and cursors. It exists while the connection is
+ * connected. When it is disposed, pending operations fail with `cancelled`.
  *
- * A level is loaded when VS Code requests the children of a row, and kept until it is refreshed, so that VS Code can request them
- * as often as necessary. A stale level keeps its rows, so that the same row remains the same object when it is loaded again.
+ * A level is loaded when VS Code requests the children of a row, and kept until it is refreshed, so that VS Code can
+ * request them as often as necessary. A stale level keeps its rows, so that the same row remains the same object when
+ * it is loaded again.
  */
 
 import { emptyBytes, startsWithBytes } from '../../core/base/bytes';
@@ -38,7 +39,10 @@ export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'i
   listed?(): void;
 }
 
-/** Maximum number of rows in all levels. The least recently used levels are removed, and listed again when they are requested. */
+/**
+ * Maximum number of rows in all levels. The least recently used levels are removed, and listed again when they are
+ * requested.
+ */
 const maxRowsKept = 100_000;
 
 /** Maximum number of pages that a refresh reads again. To see more, the user selects "Load next…" again. */
@@ -109,7 +113,9 @@ export class ConnectionTree implements Disposable {
     );
   }
 
-  /** Returns the directories that contain a row, outermost first. If the row is a directory itself, it is the last one. */
+  /**
+   * Returns the directories that contain a row, outermost first. If the row is a directory itself, it is the last one.
+   */
   pathTo(node: ParentNode): PrefixNode[] {
     const path: PrefixNode[] = [];
     for (let at: ParentNode | undefined = node; at?.kind === 'prefix'; at = this.parents.get(at)) {
@@ -140,8 +146,8 @@ export class ConnectionTree implements Disposable {
   }
 
   /**
-   * Adds the next or the previous page to the rows of a level. Returns the new row next to the existing ones; undefined if there
-   * is none, or if the rows have changed in the meantime.
+   * Adds the next or the previous page to the rows of a level. Returns the new row next to the existing ones; undefined
+   * if there is none, or if the rows have changed in the meantime.
    */
   async loadMore(level: LoadedLevel, page: AdjacentPage = 'next'): Promise<LevelNode | undefined> {
     const { rows } = level;
@@ -162,7 +168,8 @@ export class ConnectionTree implements Disposable {
       level.listedRows = level.rows.filter(exists).length;
       this.options.listed?.();
     });
-    // Only the caller that requested more rows gets the error. Callers that wait for the level still have the existing rows.
+    // Only the caller that requested more rows gets the error. Callers that wait for the level still have the existing
+    // rows.
     level.loading = attempt.catch(() => undefined);
     await attempt;
     throwIfAborted(this.signal);
@@ -205,7 +212,10 @@ export class ConnectionTree implements Disposable {
     }
   }
 
-  /** Lets the rows of some keys, and the directories above them, leave without a mark: the user has deleted or refreshed them. */
+  /**
+   * Lets the rows of some keys, and the directories above them, leave without a mark: the user has deleted or refreshed
+   * them.
+   */
   dismiss(range: KeyRange): void {
     for (const row of [...this.levels.values()].flatMap(({ rows }) => rows)) {
       if (isInRange(bytesOfNode(row), range) || (row.kind === 'prefix' && startsWithBytes(range.key, row.prefix))) {

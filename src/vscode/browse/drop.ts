@@ -18,7 +18,10 @@ export interface Drop {
   readonly onto: TreeNode | undefined;
 }
 
-/** Moves a dragged row into the directory that it was dropped on. Opens dropped files as snapshots, regardless of their type. */
+/**
+ * Moves a dragged row into the directory that it was dropped on. Opens dropped files as snapshots, regardless of their
+ * type.
+ */
 export async function drop(services: Services, { dropped, own, onto }: Drop): Promise<void> {
   const [row, ...others] = own;
   if (row && onto && onto.connectionId !== row.connectionId) {
@@ -26,7 +29,11 @@ export async function drop(services: Services, { dropped, own, onto }: Drop): Pr
   } else if (others.length > 0) {
     void showInformationMessage(l10n.t('Move one key or directory at a time.'));
   } else {
-    await (row ? moveInto(services, row, onto) : openFiles(dropped));
+    if (row) {
+      await moveInto(services, row, onto);
+    } else {
+      await openFiles(dropped);
+    }
   }
 }
 

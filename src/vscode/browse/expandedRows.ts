@@ -6,8 +6,8 @@ const maxExpanded = 200;
 const storageKey = 'keyspace.expandedRows';
 
 /**
- * The directories and namespaces that are expanded. VS Code forgets them with a reload of the window, and if their parent changes, as when a
- * first key beside `/registry/` makes `/` the top row.
+ * The directories and namespaces that are expanded. VS Code forgets them with a reload of the window, and if their
+ * parent changes, as when a first key beside `/registry/` makes `/` the top row.
  */
 export class ExpandedRows {
   private readonly ids = new LRUCache<string, true>({ max: maxExpanded });

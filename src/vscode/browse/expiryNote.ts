@@ -10,8 +10,9 @@ import type { KeyNode } from './treeNode';
 const patience = 1000;
 
 /**
- * Returns when a key expires; undefined if it has no lease, or if the cluster does not respond in time. Read when the pointer rests on a
- * row, because a time in the row itself would soon be wrong: etcd does not report that a lease was kept alive.
+ * Returns when a key expires; undefined if it has no lease, or if the cluster does not respond in time. Read when the
+ * pointer rests on a row, because a time in the row itself would soon be wrong: etcd does not report that a lease was
+ * kept alive.
  */
 export async function expiryNote(
   { connections, log }: Pick<Services, 'connections' | 'log'>,

@@ -1,6 +1,6 @@
 /**
- * The tree of all connections: determines its rows, and which rows changed. Does not depend on VS Code, which requests children
- * when rows are expanded, and learns of changes from the `TreePublisher`.
+ * The tree of all connections: determines its rows, and which rows changed. Does not depend on VS Code, which requests
+ * children when rows are expanded, and learns of changes from the `TreePublisher`.
  */
 
 import { getOrCreate } from '../../core/base/collections';
@@ -110,7 +110,10 @@ export class KeyspaceModel implements Disposable {
     return this.trees.get(node.connectionId)?.layout?.groupOf(node);
   }
 
-  /** Groups the rows by namespace, or shows the keys as they are stored. The caller loads the class, which few windows need. */
+  /**
+   * Groups the rows by namespace, or shows the keys as they are stored. The caller loads the class, which few windows
+   * need.
+   */
   setLayout(Layout: typeof NamespaceLayout | undefined): void {
     if (Layout !== this.Layout) {
       this.Layout = Layout;
@@ -121,7 +124,9 @@ export class KeyspaceModel implements Disposable {
     }
   }
 
-  /** Returns true if the row is still in the tree. For a key or a directory, the last listing of its level is decisive. */
+  /**
+   * Returns true if the row is still in the tree. For a key or a directory, the last listing of its level is decisive.
+   */
   hasRow(node: TreeNode): boolean {
     switch (node.kind) {
       case 'connection':
@@ -139,7 +144,9 @@ export class KeyspaceModel implements Disposable {
     return this.parent(node) ?? this.connectionNode(node.connectionId);
   }
 
-  /** Returns the rows below a row. Connects and lists keys if necessary. Never rejects: an error is displayed as a row. */
+  /**
+   * Returns the rows below a row. Connects and lists keys if necessary. Never rejects: an error is displayed as a row.
+   */
   async children(parent: ParentNode): Promise<readonly TreeNode[]> {
     const { connectionId } = parent;
     const { connections } = this;
@@ -290,7 +297,8 @@ export class KeyspaceModel implements Disposable {
 
   private rowsOf(level: LoadedLevel): readonly TreeNode[] {
     const rows = this.foldDeleted(level);
-    const [before, after] = [this.loadMoreNode(level, 'previous'), this.loadMoreNode(level, 'next')];
+    const before = this.loadMoreNode(level, 'previous');
+    const after = this.loadMoreNode(level, 'next');
     if (before || after) {
       return [before, ...rows, after].filter(row => row !== undefined);
     }

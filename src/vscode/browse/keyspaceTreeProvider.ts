@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { getOrCreate } from '../../core/base/collections';
+import { getOrCreate, presentItems } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf } from '../shared/connections/connection';
@@ -27,7 +27,10 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   /** VS Code identifies a row by its object. */
   private readonly groups = new Map<string, GroupNode>();
   private readonly requests = new LevelRequests<TreeNode>(node => this.redraw(node));
-  /** The connections that were disconnected since VS Code last requested the top rows. It still takes their rows for expanded. */
+  /**
+   * The connections that were disconnected since VS Code last requested the top rows. It still takes their rows for
+   * expanded.
+   */
   private readonly justDisconnected = new Set<string>();
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
@@ -68,7 +71,10 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     );
   }
 
-  /** Draws a row and everything below it again, or all rows. Only for what the user does: changes of a cluster go through the publisher. */
+  /**
+   * Draws a row and everything below it again, or all rows. Only for what the user does: changes of a cluster go
+   * through the publisher.
+   */
   redraw(node?: TreeNode): void {
     this.changes.fire(node);
   }
@@ -125,7 +131,9 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       : rows;
   }
 
-  /** Returns true for a request that was on its way when the user disconnected. Listing its rows would connect again. */
+  /**
+   * Returns true for a request that was on its way when the user disconnected. Listing its rows would connect again.
+   */
   private isAfterDisconnect({ kind, connectionId }: TreeNode): boolean {
     return kind === 'connection'
       ? this.justDisconnected.has(connectionId)
@@ -201,7 +209,11 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     } else if (node.kind === 'key') {
       const { expiryNote, keyTooltip } = await load();
       const expiry = await expiryNote(this.services, node);
-      item.tooltip = keyTooltip(node, etcdPrefixesOf(this.connections, node.connectionId), ...(expiry ? [expiry] : []));
+      item.tooltip = keyTooltip(
+        node,
+        etcdPrefixesOf(this.connections, node.connectionId),
+        ...presentItems([expiry || undefined]),
+      );
     }
     return item;
   }

@@ -27,8 +27,8 @@ import {
 } from './treeNode';
 
 /**
- * Moves rows that are dropped on others, and opens snapshot files that are dropped on the view. The MIME types are those of rows, of
- * resources in VS Code, and of files from outside.
+ * Moves rows that are dropped on others, and opens snapshot files that are dropped on the view. The MIME types are
+ * those of rows, of resources in VS Code, and of files from outside.
  */
 function dragAndDrop(services: Services): vscode.TreeDragAndDropController<TreeNode> {
   // Not in the data: VS Code writes it as JSON, which has no bigint.
@@ -61,8 +61,8 @@ const maxRevealAttempts = 4;
 
 interface RevealOptions {
   /**
-   * For rows that are revealed some time after the user's request: moving the focus would close menus and inputs that are open by
-   * then.
+   * For rows that are revealed some time after the user's request: moving the focus would close menus and inputs that
+   * are open by then.
    */
   readonly preserveFocus?: boolean;
   /** For the end of a long command, which has called {@link KeyspaceView.choose} at its start. */
@@ -188,8 +188,8 @@ export class KeyspaceView extends DisposableOwner {
   }
 
   /**
-   * The selected rows, for commands that were called without one. While VS Code requests the rows of a level again, its own
-   * `selection` omits them without an event, although they stay selected.
+   * The selected rows, for commands that were called without one. While VS Code requests the rows of a level again, its
+   * own `selection` omits them without an event, although they stay selected.
    */
   get selection(): readonly TreeNode[] {
     const selection = this.view.selection.filter(isTreeNode);
@@ -272,8 +272,8 @@ export class KeyspaceView extends DisposableOwner {
   }
 
   /**
-   * Scrolls the first rows of a connection into view. The connection can be the last one in a long view, with all its rows out of
-   * sight.
+   * Scrolls the first rows of a connection into view. The connection can be the last one in a long view, with all its
+   * rows out of sight.
    */
   private async scrollBelow(node: ConnectionNode): Promise<void> {
     const last = (await this.listFirstRows(node)).slice(0, rowsBelow).at(-1);
@@ -282,7 +282,10 @@ export class KeyspaceView extends DisposableOwner {
     }
   }
 
-  /** Returns the rows below a row, or below its only directory, which is expanded with it. Never connects, and never rejects. */
+  /**
+   * Returns the rows below a row, or below its only directory, which is expanded with it. Never connects, and never
+   * rejects.
+   */
   private async listFirstRows(node: ParentNode): Promise<readonly TreeNode[]> {
     if (this.services.connections.find(node.connectionId)?.state.kind !== 'connected') {
       return [];
@@ -298,11 +301,13 @@ export class KeyspaceView extends DisposableOwner {
    */
   async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
     await this.provider.publisher.whenPublished(node.connectionId);
-    // While rows are being updated, for example after connecting, VS Code loses a selection, or rejects because it lacks the row.
+    // While rows are being updated, for example after connecting, VS Code loses a selection, or rejects because it
+    // lacks the row.
     for (let attempts = 0; attempts < maxRevealAttempts; attempts++) {
       const isLast = attempts === maxRevealAttempts - 1;
       if (isLast) {
-        // VS Code drops an update that fails with "Tree element not found", and then lacks the row until it requests it again.
+        // VS Code drops an update that fails with "Tree element not found", and then lacks the row until it requests it
+        // again.
         this.provider.redraw();
       }
       try {
@@ -319,8 +324,8 @@ export class KeyspaceView extends DisposableOwner {
   }
 
   /**
-   * Expands a connection that the user connected, but not while the view is hidden. A connection that is reestablished after an
-   * outage must not move the view.
+   * Expands a connection that the user connected, but not while the view is hidden. A connection that is reestablished
+   * after an outage must not move the view.
    */
   private openConnection({ configuration: { id }, state }: Connection): void {
     if (state.kind === 'connecting') {
@@ -337,8 +342,8 @@ export class KeyspaceView extends DisposableOwner {
   }
 
   /**
-   * Reveals one row at a time. Before VS Code 1.117, two calls that load the same level leave it empty (microsoft/vscode#192055).
-   * A reveal fails if the view loads its level at that moment, so it has a second attempt.
+   * Reveals one row at a time. Before VS Code 1.117, two calls that load the same level leave it empty
+   * (microsoft/vscode#192055). A reveal fails if the view loads its level at that moment, so it has a second attempt.
    */
   private show(node: TreeNode, { onlyIfVisible, ...options }: ShowOptions): Promise<void> {
     const attempt = async () => {

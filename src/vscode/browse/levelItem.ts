@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
+import { presentItems } from '../../core/base/collections';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { commands } from '../../manifest/commands';
@@ -34,7 +35,7 @@ export function prefixItem(
   item.iconPath = new vscode.ThemeIcon(icon);
   // The number is first, because a narrow view cuts off the end.
   const counts = [numberText(node.count), ...describeProblems(node, isExpanded)];
-  item.description = [...counts, ...(note === undefined ? [] : [shortened(node.name)])].join(' · ');
+  item.description = presentItems([...counts, note !== undefined && shortened(node.name)]).join(' · ');
   const sentences = [keysText(node.count), ...describeProblems(node, isExpanded)];
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   const described = describeRegistryKey(node.prefix, etcdPrefixes);
@@ -68,8 +69,9 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
     healthy: isKnownHealthy(node, etcdPrefixes),
   });
   item.resourceUri = keyDecorationUri(node);
-  // VS Code's own command opens the key as the Explorer does, including to the side or permanently, and does not depend on this
-  // item. The arguments of any other command are discarded when the row is created again, and a click in between fails.
+  // VS Code's own command opens the key as the Explorer does, including to the side or permanently, and does not depend
+  // on this item. The arguments of any other command are discarded when the row is created again, and a click in
+  // between fails.
   if (hasDocument) {
     const { revision } = node;
     item.command = {
@@ -90,7 +92,10 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
 const rowWidth = 25;
 const minNameLength = 10;
 
-/** Returns the name of a key. If its state is bad, the middle is omitted, because VS Code would cut off the state instead. */
+/**
+ * Returns the name of a key. If its state is bad, the middle is omitted, because VS Code would cut off the state
+ * instead.
+ */
 function keyLabel({ name, details }: KeyNode): string {
   const label = shortened(name);
   if (!details || !(details.health === 'bad' || details.isCorrupted)) {
@@ -126,11 +131,11 @@ export function keyTooltip(node: KeyNode, etcdPrefixes: EtcdPrefixes, ...notes: 
 }
 
 function sentencesOf({ key, details }: KeyNode): readonly string[] {
-  return [
-    ...(key.length > maxDocumentKey ? [l10n.t('Too long to open: you can copy or delete this key')] : []),
-    ...(details?.isPlaintextSecret ? [l10n.t('Not encrypted at rest: readable by anyone with access to etcd')] : []),
+  return presentItems([
+    key.length > maxDocumentKey && l10n.t('Too long to open: you can copy or delete this key'),
+    details?.isPlaintextSecret && l10n.t('Not encrypted at rest: readable by anyone with access to etcd'),
     ...(details ? detailSentences(details, Date.now()) : []),
-  ];
+  ]);
 }
 
 /** A Deployment with all replicas ready can still be stuck in a rollout, so only a Pod shows that by its status. */
@@ -153,7 +158,10 @@ function tooltipOf(key: Uint8Array, ...notes: readonly (string | undefined)[]): 
   return [shortenedKey(key), ...notes].filter(line => line !== undefined).join('\n');
 }
 
-/** Sorts a complete level of directories in which some have a different label than their name, such as `nodes` for `minions`. */
+/**
+ * Sorts a complete level of directories in which some have a different label than their name, such as `nodes` for
+ * `minions`.
+ */
 export function sortedByLabel(rows: TreeNode[], etcdPrefixes: EtcdPrefixes): TreeNode[] {
   const noteOf = (row: PrefixNode) => appearanceOfDirectory(row.prefix, etcdPrefixes).note;
   return rows.every(row => row.kind === 'prefix') && rows.some(noteOf)

@@ -17,9 +17,10 @@ import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, type Tr
 export { rowsOfChildren, withDeletedRows } from './levelRows';
 
 /**
- * Maximum number of rows in one level that are shown at once. Whenever one is added, VS Code sends all children of the row to the
- * window and compares them on the thread that renders it. Measured with VS Code 1.139: adding 1,000 rows to 1,000 takes 0.6 s of
- * CPU time there, and adding them to 8,000 takes 1 s. On a busy machine, the window does not respond for many times as long.
+ * Maximum number of rows in one level that are shown at once. Whenever one is added, VS Code sends all children of the
+ * row to the window and compares them on the thread that renders it. Measured with VS Code 1.139: adding 1,000 rows to
+ * 1,000 takes 0.6 s of CPU time there, and adding them to 8,000 takes 1 s. On a busy machine, the window does not
+ * respond for many times as long.
  */
 export const maxRowsOfLevel = 3000;
 
@@ -42,8 +43,8 @@ export interface PageSource {
 const maxRegistries = 16;
 
 /**
- * Returns the page at `next`, or the one at the start of the loaded rows if `next` is absent. Its rows show what they mean to Kubernetes, also
- * if their API server is newer than the connection.
+ * Returns the page at `next`, or the one at the start of the loaded rows if `next` is absent. Its rows show what they
+ * mean to Kubernetes, also if their API server is newer than the connection.
  */
 export async function listPage(
   source: PageSource,
@@ -108,7 +109,10 @@ export async function startAround(
   return hasMore ? from : undefined;
 }
 
-/** Adds a page to the rows of a level. If there are too many rows, those at the other end are removed, and can be loaded again. */
+/**
+ * Adds a page to the rows of a level. If there are too many rows, those at the other end are removed, and can be loaded
+ * again.
+ */
 export function extendLevel(
   level: LoadedLevel,
   page: AdjacentPage,

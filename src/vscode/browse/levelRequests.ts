@@ -4,12 +4,14 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 const sendingTime = 10;
 
 /**
- * Follows VS Code's requests for the levels of a tree, to avoid two races that leave an expanded row empty (VS Code 1.139):
+ * Follows VS Code's requests for the levels of a tree, to avoid two races that leave an expanded row empty (VS Code
+ * 1.139):
  *
- * - If the rows of a level and a refresh of its parent reach a remote window in one packet, the window drops its rows first and stores
- *   the outdated ones afterwards. It never requests them again, and the extension host no longer knows them. A refresh waits for the item
- *   of its row, so that item is delayed until the rows are sent.
- * - If a reveal requests a level while the view waits for it too, the view gets no rows, and keeps that. So such a level is refreshed.
+ * - If the rows of a level and a refresh of its parent reach a remote window in one packet, the window drops its rows
+ *   first and stores the outdated ones afterwards. It never requests them again, and the extension host no longer knows
+ *   them. A refresh waits for the item of its row, so that item is delayed until the rows are sent.
+ * - If a reveal requests a level while the view waits for it too, the view gets no rows, and keeps that. So such a
+ *   level is refreshed.
  */
 export class LevelRequests<Row> {
   private readonly pending = new Map<Row | undefined, unknown>();

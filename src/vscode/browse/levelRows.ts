@@ -73,8 +73,9 @@ function newRow(parent: ParentNode, child: LevelChild, delimiters: Delimiters): 
 }
 
 /**
- * Returns the segment of a row. If it is empty, a key that is equal to its directory's prefix is named after the directory, and any other
- * row after the delimiter. With several delimiters, those after the first are part of the name: `a/` and `a:` are different directories.
+ * Returns the segment of a row. If it is empty, a key that is equal to its directory's prefix is named after the
+ * directory, and any other row after the delimiter. With several delimiters, those after the first are part of the
+ * name: `a/` and `a:` are different directories.
  */
 function nameOf(parent: ParentNode, { key, isLeaf, name }: LevelChild, delimiters: Delimiters): string {
   const ending = delimiterAtEnd(key, delimiters);

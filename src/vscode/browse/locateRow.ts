@@ -25,8 +25,8 @@ export interface RowTarget {
 const maxLevels = 64;
 
 /**
- * Finds a row, starting at the connection, and loads levels if necessary. If the row is not among the loaded rows of its level,
- * the page around it replaces them.
+ * Finds a row, starting at the connection, and loads levels if necessary. If the row is not among the loaded rows of
+ * its level, the page around it replaces them.
  * @throws what listing throws.
  */
 export async function locateRow(tree: ConnectionTree, target: RowTarget): Promise<RowLocation> {
@@ -39,7 +39,9 @@ export async function locateRow(tree: ConnectionTree, target: RowTarget): Promis
       return { node, outcome: 'spread', changed };
     }
     // The key is in a namespace that had no row.
-    changed.push(...(before !== undefined && before !== layout.topRows()?.length ? [node] : []));
+    if (before !== undefined && before !== layout.topRows()?.length) {
+      changed.push(node);
+    }
   }
   for (let levels = 0; levels < maxLevels; levels++) {
     const level = await tree.level(node);
@@ -86,7 +88,10 @@ function isTarget(row: LevelNode, target: RowTarget): boolean {
   return row.kind === target.kind && equalBytes(bytesOfNode(row), target.bytes);
 }
 
-/** Returns true for a directory that contains the target, and for the row that a target prefix shares with deeper directories. */
+/**
+ * Returns true for a directory that contains the target, and for the row that a target prefix shares with deeper
+ * directories.
+ */
 function leadsTo(row: LevelNode, target: RowTarget): boolean {
   return (
     row.kind === 'prefix' &&

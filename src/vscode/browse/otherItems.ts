@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../core/base/bytes';
+import { presentItems } from '../../core/base/collections';
 import { keyText } from '../../core/keyspace/keyText';
 import { commands } from '../../manifest/commands';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
@@ -40,8 +41,8 @@ export function problemItem(node: ProblemNode, connections: Pick<Connections, 'a
 }
 
 /**
- * Returns the row of a connected cluster whose members were checked. It says if the cluster refuses writes, without a quorum or
- * under an alarm, or if a member is missing.
+ * Returns the row of a connected cluster whose members were checked. It says if the cluster refuses writes, without a
+ * quorum or under an alarm, or if a member is missing.
  */
 export function conditionItem(node: ConnectionNode, connection: Connection): vscode.TreeItem {
   const { outage, alarm, unreachable = [] } = connection.condition ?? {};
@@ -148,10 +149,10 @@ function scopeItem(node: GroupNode, scope: Scope, isExpanded: boolean): vscode.T
     clusterWide: [l10n.t('Cluster-Wide'), 'globe', l10n.t('Objects that are in no namespace')],
     others: [l10n.t('Other Keys'), 'symbol-key', l10n.t('Keys that are not objects of this Kubernetes cluster')],
   }[scope.kind] as [string, string, string];
-  const notes = [
-    ...(scope.isGone() ? [l10n.t('deleted, objects are left')] : []),
+  const notes = presentItems([
+    scope.isGone() && l10n.t('deleted, objects are left'),
     ...describeProblems(node, isExpanded),
-  ];
+  ]);
   return Object.assign(new vscode.TreeItem(label, vscode.TreeItemCollapsibleState.Collapsed), {
     id: nodeId(node),
     iconPath: new vscode.ThemeIcon(icon),

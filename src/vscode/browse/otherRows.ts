@@ -1,4 +1,7 @@
-/** The rows that are shown in place of keys, and what replaces them as soon as there are keys. Loaded with the first such row. */
+/**
+ * The rows that are shown in place of keys, and what replaces them as soon as there are keys. Loaded with the first
+ * such row.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hasGap } from '../../capabilities/sourceGaps';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/base/errors';
@@ -14,7 +17,10 @@ const recoveryActions = {
   snapshot: ['retry', 'openAnother', 'close'],
 } as const satisfies Record<string, readonly ActionNode['action'][]>;
 
-/** Milliseconds before a level without rows is listed again. Doubled after each failure, because the listing can be too much for the cluster. */
+/**
+ * Milliseconds before a level without rows is listed again. Doubled after each failure, because the listing can be too
+ * much for the cluster.
+ */
 const firstPause = 2000;
 const maxPause = 60_000;
 
@@ -34,7 +40,10 @@ export interface LevelWithoutRows {
   changed(): void;
 }
 
-/** Returns the rows that explain why there are no keys. If that can end without the user, lists the level again until it does. */
+/**
+ * Returns the rows that explain why there are no keys. If that can end without the user, lists the level again until it
+ * does.
+ */
 export function otherRows(level: LevelWithoutRows): readonly TreeNode[] {
   const { parent, connection, tree, error } = level;
   const { connectionId } = parent;

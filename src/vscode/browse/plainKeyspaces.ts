@@ -3,7 +3,9 @@ import { hasCode } from '../../core/base/errors';
 import type { Connection, Connections } from '../shared/connections/connection';
 
 export interface PlainKeyspacesOptions {
-  /** Resolves when the first rows are listed. The search would delay them, with its requests and by loading the schema. */
+  /**
+   * Resolves when the first rows are listed. The search would delay them, with its requests and by loading the schema.
+   */
   untilListed(connectionId: string): Promise<unknown>;
   /** @param areAll True if there are connections, and all of them are without Kubernetes data. */
   changed(areAll: boolean): void;
@@ -13,8 +15,8 @@ export interface PlainKeyspacesOptions {
 }
 
 /**
- * Determines which connections are without Kubernetes data. The menus of their rows, and those of the view if it is true for all, omit the
- * commands that only apply to Kubernetes. Nothing is hidden before this is certain.
+ * Determines which connections are without Kubernetes data. The menus of their rows, and those of the view if it is
+ * true for all, omit the commands that only apply to Kubernetes. Nothing is hidden before this is certain.
  */
 export class PlainKeyspaces extends DisposableOwner {
   private readonly found = new Set<string>();

@@ -21,7 +21,10 @@ export function problemTexts({ unhealthy, plaintext, readAt }: Problems): string
   return texts;
 }
 
-/** Returns the problems that a row names beside its label. An expanded row has only its decoration, because it is not drawn again. */
+/**
+ * Returns the problems that a row names beside its label. An expanded row has only its decoration, because it is not
+ * drawn again.
+ */
 export function describeProblems(
   { problems }: { readonly problems?: Problems | undefined },
   isExpanded = false,

@@ -42,9 +42,11 @@ export function register(services: Services, memory: Memory): Disposable {
     }),
     keyChanges.event(change => {
       const { calledOn } = change;
-      void (isTreeNode(calledOn)
-        ? load().then(({ followDeletion }) => followDeletion(view, change, calledOn))
-        : model.followChange(change));
+      if (isTreeNode(calledOn)) {
+        void load().then(({ followDeletion }) => followDeletion(view, change, calledOn));
+      } else {
+        void model.followChange(change);
+      }
     }),
     atRest.onDidChange(id => {
       model.refresh(model.connectionNode(id)).catch(error => log.error('Looking at encrypted values again', error));
@@ -108,7 +110,9 @@ export function register(services: Services, memory: Memory): Disposable {
   return disposables;
 }
 
-/** Returns what to reveal: the target that the caller passed, the document of an editor's title, or the active document. */
+/**
+ * Returns what to reveal: the target that the caller passed, the document of an editor's title, or the active document.
+ */
 function revealTargetOf(target: unknown): ConnectionTarget | undefined {
   if (isConnectionTarget(target)) {
     return target;

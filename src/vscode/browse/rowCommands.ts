@@ -103,7 +103,9 @@ function isSnapshot({ connectionId }: TreeNode, { connections }: Services): bool
 
 const copiedMessageMilliseconds = 2000;
 
-/** Copies keys, or the prefixes of directories, to the clipboard, one a line. Uses escapes if one is not valid UTF-8. */
+/**
+ * Copies keys, or the prefixes of directories, to the clipboard, one a line. Uses escapes if one is not valid UTF-8.
+ */
 export async function copyKeys(rows: readonly unknown[]): Promise<void> {
   const keys = rows.map(findKeyOrPrefix).filter(key => key !== undefined);
   if (keys.length === 0) {

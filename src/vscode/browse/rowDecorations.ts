@@ -14,7 +14,10 @@ type Decorated = RowMark['kind'] | 'plaintext' | 'deleted' | 'terminating' | 'co
 
 /** The maximum number of directories that have a decoration. */
 const maxDirectories = 5000;
-/** As wide as a plus sign. A directory always has a badge, because one that appears would move its buttons under the pointer. */
+/**
+ * As wide as a plus sign. A directory always has a badge, because one that appears would move its buttons under the
+ * pointer.
+ */
 const blankBadge = '\u2007';
 
 const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
@@ -28,7 +31,10 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
 };
 
-/** The colors and badges of rows. The URI of a key names its decoration. That of a directory is fixed, so that it need not be drawn again. */
+/**
+ * The colors and badges of rows. The URI of a key names its decoration. That of a directory is fixed, so that it need
+ * not be drawn again.
+ */
 export class RowDecorations extends DisposableOwner {
   /** VS Code joins the badges of several providers, so a problem does not hide that the count has changed. */
   private readonly providers = [
@@ -126,7 +132,9 @@ export function directoryUri(row: PrefixNode | GroupNode): vscode.Uri {
   return vscode.Uri.from({ scheme, path: `/${nodeId(row)}` });
 }
 
-/** Returns a URI only while the row is decorated, because the decorations of other extensions are not intended for rows. */
+/**
+ * Returns a URI only while the row is decorated, because the decorations of other extensions are not intended for rows.
+ */
 export function keyDecorationUri(row: KeyNode): vscode.Uri | undefined {
   const decorated = exists(row) ? (decorationOfObject(row) ?? row.mark?.kind) : 'deleted';
   return decorated && vscode.Uri.from({ scheme, path: `/${decorated}` });

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { problemsOf } from '../../capabilities/recovery/logActivity/logProblems';
 import type { Corruption, FileChange, Source } from '../../capabilities/source';
 import { sourceGaps } from '../../capabilities/sourceGaps';
+import { presentItems } from '../../core/base/collections';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotStore, WriteAheadLog } from '../../core/snapshot';
 import { failureSentence } from '../../report/errors/errorSentences';
@@ -33,14 +34,14 @@ export function snapshotItem(
   item.description = marks.join(' · ');
   item.tooltip = tooltipOf(connection, state.kind === 'failed' ? failureSentence(state.error, connections) : undefined);
   // package.json matches these tokens with `viewItem`.
-  item.contextValue = [
+  item.contextValue = presentItems([
     'connection',
     'snapshot',
     state.kind,
-    ...(configuration.file?.kind === 'log' ? ['log'] : []),
-    ...(change && change !== 'deleted' ? ['changed'] : []),
-    ...(browsedRevision === undefined ? [] : ['past']),
-  ].join(' ');
+    configuration.file?.kind === 'log' && 'log',
+    change && change !== 'deleted' && 'changed',
+    browsedRevision !== undefined && 'past',
+  ]).join(' ');
   item.accessibilityInformation = { label: [configuration.name, ...marks, l10n.t('read-only')].join(', ') };
   return item;
 }
@@ -58,22 +59,22 @@ function marksOf(connection: Connection): string[] {
     case 'connected': {
       if (source?.kind === 'wal') {
         const { firstRevision, lastRevision } = source.file.report;
-        return [
-          ...(problemsOf(source.file).length > 0 ? [l10n.t('incomplete')] : []),
-          ...(isIncompleteAt(source.file, browsedRevision ?? lastRevision) ? [l10n.t('keys can be missing')] : []),
+        return presentItems([
+          problemsOf(source.file).length > 0 && l10n.t('incomplete'),
+          isIncompleteAt(source.file, browsedRevision ?? lastRevision) && l10n.t('keys can be missing'),
           l10n.t('revisions {0} to {1}', revisionIn(connection, firstRevision), revisionIn(connection, lastRevision)),
           source.file.report.chain ? l10n.t('incremental backups') : l10n.t('write-ahead log'),
-        ];
+        ]);
       }
       const { file: store, integrity } = source?.kind === 'snapshot' ? source : {};
       const { change, corruption } = integrity ?? {};
-      return [
+      return presentItems([
         // Problems are first, because the end of a row is often out of sight.
-        ...(change ? [changeTexts()[change]] : []),
-        ...(corruption ? [corruptionTexts()[corruption]] : []),
-        ...(store && store.damage.unreadablePages > 0 ? [damageText(store)] : []),
+        change && changeTexts()[change],
+        corruption && corruptionTexts()[corruption],
+        store && store.damage.unreadablePages > 0 && damageText(store),
         ...(store ? [l10n.t('revision {0}', numberText(store.revision)), what] : [what]),
-      ];
+      ]);
     }
   }
 }
@@ -150,15 +151,15 @@ function notesOf(source: Source | undefined, isLog: boolean, textOf: (revision: 
   const store = source.file;
   const { change, corruption } = source.integrity;
   const { compactRevision, revision } = store;
-  return [
+  return presentItems([
     compactRevision > 0n
       ? l10n.t('Revisions {0} to {1} can be read.', numberText(compactRevision), numberText(revision))
       : l10n.t('Every revision up to {0} can be read.', numberText(revision)),
     l10n.t('Read-only: nothing can be written to a snapshot.'),
     ...describeDamage(store),
-    ...(corruption ? [corruptionNotes()[corruption]] : []),
-    ...(change ? [changeNotes()[change]] : []),
-  ];
+    corruption && corruptionNotes()[corruption],
+    change && changeNotes()[change],
+  ]);
 }
 
 function describeDamage(store: SnapshotStore): string[] {
@@ -185,15 +186,15 @@ function describeDamage(store: SnapshotStore): string[] {
 /** Says what the log cannot show, because that matters when something seems to be missing. */
 function logNotes(log: WriteAheadLog, textOf: (revision: bigint) => string): string[] {
   const { firstRevision, lastRevision, certain, likely } = log.report;
-  return [
+  return presentItems([
     ...problemsOf(log),
     certain === 0 && likely > 0
       ? l10n.t('All revisions are estimates and can be far too low: nothing in the log says with which one it begins.')
       : l10n.t('Every revision from {0} to {1} can be read.', textOf(firstRevision), textOf(lastRevision)),
     ...describeMissingKeys(log),
-    ...(certain > 0 && likely > 0 ? [l10n.t('The revisions of {0} changes are estimates.', numberText(likely))] : []),
+    certain > 0 && likely > 0 && l10n.t('The revisions of {0} changes are estimates.', numberText(likely)),
     l10n.t('Read-only: nothing can be written to a log.'),
-  ];
+  ]);
 }
 
 function describeMissingKeys({ isIncomplete, completeSince, report }: WriteAheadLog): string[] {

@@ -26,8 +26,8 @@ export interface TopLevelOptions extends CallOptions {
 }
 
 /**
- * Returns one page of the rows below a connection. If the user can read only parts of the keyspace, the rows are these parts: the
- * directories above them would not be useful, and a part without keys shows where the user can create some.
+ * Returns one page of the rows below a connection. If the user can read only parts of the keyspace, the rows are these
+ * parts: the directories above them would not be useful, and a part without keys shows where the user can create some.
  * @throws what the reader throws.
  */
 export async function listTopLevel(reader: KeyspaceReader, options: TopLevelOptions): Promise<LevelPage> {
@@ -91,8 +91,8 @@ async function readTops(
 }
 
 /**
- * Combines a chain of directories without siblings into one row. Only on the first level: on deeper levels, every directory is
- * meaningful.
+ * Combines a chain of directories without siblings into one row. Only on the first level: on deeper levels, every
+ * directory is meaningful.
  */
 async function compact(
   reader: KeyspaceReader,

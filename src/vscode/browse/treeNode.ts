@@ -1,6 +1,6 @@
 /**
- * The rows of the tree, as plain objects. They have the shape of the targets in shared/targets/keyTarget.ts, so that the commands of
- * every feature accept a row. VS Code identifies a row by its object, so a row is changed in place.
+ * The rows of the tree, as plain objects. They have the shape of the targets in shared/targets/keyTarget.ts, so that
+ * the commands of every feature accept a row. VS Code identifies a row by its object, so a row is changed in place.
  */
 
 import { createHash } from 'node:crypto';
@@ -57,7 +57,10 @@ export interface Problems {
 
 export interface ConnectionNode extends ConnectionTarget {
   readonly kind: 'connection';
-  /** Number of times that it was disconnected. VS Code keeps rows with the same ID expanded, and expanding would connect again. */
+  /**
+   * Number of times that it was disconnected. VS Code keeps rows with the same ID expanded, and expanding would connect
+   * again.
+   */
   disconnects: number;
 }
 
@@ -91,7 +94,10 @@ export interface KeyNode extends ConnectionTarget {
   /** The revision that the tree shows; absent for the current revision. */
   revision?: bigint | undefined;
   mark?: RowMark | undefined;
-  /** When the key was found to be deleted, in milliseconds since 1970. Its row stays for a while, so that the others do not move. */
+  /**
+   * When the key was found to be deleted, in milliseconds since 1970. Its row stays for a while, so that the others do
+   * not move.
+   */
   deletedAt?: number | undefined;
   /** True if its deleted row has moved into the {@link DeletedNode} of its level. */
   isFolded?: boolean;
@@ -141,7 +147,10 @@ export interface NoticeNode extends ConnectionTarget {
   readonly notice: 'emptyKeyspace' | 'unreadableKeyspace' | 'partlyGrouped';
 }
 
-/** Contains the connections that name it, or the rows of a scope. It is no target of commands about keys: {@link isTreeNode} is false for it. */
+/**
+ * Contains the connections that name it, or the rows of a scope. It is no target of commands about keys:
+ * {@link isTreeNode} is false for it.
+ */
 export interface GroupNode {
   readonly kind: 'group';
   readonly connectionId: '';
@@ -239,7 +248,10 @@ export function isParentNode(node: TreeNode): node is ParentNode {
   return node.kind === 'connection' || node.kind === 'prefix';
 }
 
-/** Returns the row of a key in a level, or that of the directory that contains it. The rows must be sorted by their bytes. */
+/**
+ * Returns the row of a key in a level, or that of the directory that contains it. The rows must be sorted by their
+ * bytes.
+ */
 export function rowOfKey(rows: readonly LevelNode[], key: Uint8Array): LevelNode | undefined {
   const next = firstNotBefore(index => compareBytes(bytesOfNode(rows[index] as LevelNode), key) <= 0, rows.length);
   const row = rows[next - 1];

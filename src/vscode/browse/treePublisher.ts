@@ -1,9 +1,10 @@
 /**
- * Decides which rows VS Code draws again. Polling, watches and writes only update the model, and say where it may have changed.
+ * Decides which rows VS Code draws again. Polling, watches and writes only update the model, and say where it may have
+ * changed.
  *
- * Drawing a row again makes VS Code forget every row below it until the window has requested them anew, and a menu then passes no row
- * (microsoft/vscode#144250). So an expanded row is drawn again only if its children are different, and only after they are loaded. Its count
- * can lag, which a decoration shows, as it does the problems below it.
+ * Drawing a row again makes VS Code forget every row below it until the window has requested them anew, and a menu then
+ * passes no row (microsoft/vscode#144250). So an expanded row is drawn again only if its children are different, and
+ * only after they are loaded. Its count can lag, which a decoration shows, as it does the problems below it.
  */
 
 import { keysText } from '../../report/messageText';
@@ -19,7 +20,10 @@ export interface PublishedTree {
   /** Loads the rows if necessary. Never rejects. */
   rowsOf(parent: TreeNode): Promise<readonly TreeNode[]>;
   itemOf(row: TreeNode): Promise<Item>;
-  /** Returns true if the view is visible, the row's connection is open, and neither the row nor one above it is collapsed. */
+  /**
+   * Returns true if the view is visible, the row's connection is open, and neither the row nor one above it is
+   * collapsed.
+   */
   canShowChildren(row: TreeNode): boolean;
   /** Makes VS Code request the rows, and everything below them. */
   redraw(rows: TreeNode[]): void;
@@ -129,7 +133,10 @@ function withoutCount(item: Item, count: number) {
   return { ...item, description: undefined, tooltip: undefined, accessibilityInformation: { label } };
 }
 
-/** The user decides what is expanded. The arguments of a command are no JSON, and change only together with other properties. */
+/**
+ * The user decides what is expanded. The arguments of a command are no JSON, and change only together with other
+ * properties.
+ */
 const neverCompared = { collapsibleState: undefined, command: undefined };
 
 /** VS Code identifies a row by its object. A notice is created for each request. */

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { usesTls } from '../../sources/settings/endpointInput';
 import { askWhere } from './askWhere';
 import { askCertificates, isComplete } from './certificatesForm';
@@ -16,8 +17,8 @@ export interface NewConnectionOptions extends Pick<FormOptions, 'otherNames' | '
 }
 
 /**
- * Asks for a new connection: where the cluster is, its name and, if TLS is used, certificates. Then shows all fields for review. Returns
- * undefined if the user closes one of the steps.
+ * Asks for a new connection: where the cluster is, its name and, if TLS is used, certificates. Then shows all fields
+ * for review. Returns undefined if the user closes one of the steps.
  */
 export async function askNewConnection({
   endpoints: given,
@@ -46,12 +47,13 @@ export async function askNewConnection({
 
   const draft = await runSteps<ConnectionDraft>(
     { name: '', endpoints: given, askBeforeFirstChange: true },
-    ({ endpoints, tls }) => [
-      ...(given.length > 0 ? [] : [enterWhere]),
-      enterName,
-      ...(usesTls(endpoints) && !tls?.source && !hasFiles ? [chooseCertificates] : []),
-      review,
-    ],
+    ({ endpoints, tls }) =>
+      presentItems([
+        given.length > 0 ? undefined : enterWhere,
+        enterName,
+        usesTls(endpoints) && !tls?.source && !hasFiles && chooseCertificates,
+        review,
+      ]),
   );
   return draft && fieldsOf(draft);
 }

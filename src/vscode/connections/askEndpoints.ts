@@ -15,12 +15,16 @@ const managedApiServer = /\.(eks\.amazonaws\.com(\.cn)?|azmk8s\.io)(:\d+)?\/?$/i
 
 /** Milliseconds to wait for a server to show whether it uses TLS. */
 const detectionTimeout = 3000;
-/** The maximum number of endpoints that are probed for TLS. One answer is enough, and etcd recommends at most seven members. */
+/**
+ * The maximum number of endpoints that are probed for TLS. One answer is enough, and etcd recommends at most seven
+ * members.
+ */
 const maxProbed = 8;
 
 /**
- * Asks for endpoints. They can be entered as `host:port`, as for etcdctl. The result always has `https://` or `http://`,
- * depending on what the servers use. A pasted command line of etcdctl or kube-apiserver also gives the certificates and the user.
+ * Asks for endpoints. They can be entered as `host:port`, as for etcdctl. The result always has `https://` or
+ * `http://`, depending on what the servers use. A pasted command line of etcdctl or kube-apiserver also gives the
+ * certificates and the user.
  * @param typed What the user has already entered.
  */
 export async function askEndpoints(place: StepPlace, current: Reach, typed = ''): Promise<Answer<Reach>> {
@@ -131,8 +135,8 @@ function writtenSchemes(parts: readonly string[]): readonly string[] {
 }
 
 /**
- * Returns `https` if any of the endpoints uses TLS, so that a wrong answer from one of them cannot cause a password to be sent
- * unencrypted.
+ * Returns `https` if any of the endpoints uses TLS, so that a wrong answer from one of them cannot cause a password to
+ * be sent unencrypted.
  */
 async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefined> {
   const { detectTls } = await import('../../core/etcd');

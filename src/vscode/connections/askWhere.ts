@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import { hasCode } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
 import { toSshField } from '../../report/connectionConfiguration';
@@ -136,7 +137,7 @@ function row<const T>(value: T, label: string, icon: string, detail?: string): C
 function foundRow<T extends FoundEtcd>(found: T, label: string, note?: string): Choice<T> {
   const { endpoints, tls, kubectl } = found.reach;
   const detail = note ?? tls?.keyFile ?? kubectl?.passwordFrom ?? l10n.t('Without a client certificate');
-  const description = [endpoints.join(', '), ...(found.prefix ? [found.prefix] : [])].join(' · ');
+  const description = presentItems([endpoints.join(', '), found.prefix || undefined]).join(' · ');
   return { ...row(found, shortened(label), 'sparkle', shortened(detail)), description: shortened(description) };
 }
 
@@ -330,11 +331,11 @@ async function askAboutNodes(
   const answer = await askChoice<'pod' | 'ssh' | 'files'>({
     ...place,
     placeholder: l10n.t('Only the nodes have the certificates of this etcd'),
-    choices: [
-      ...(reach.tls?.source === 'pod' ? [podRow] : []),
+    choices: presentItems([
+      reach.tls?.source === 'pod' && podRow,
       row('ssh', l10n.t('Through ssh'), 'remote', l10n.t('Connects through a node, and reads the certificates there')),
       row('files', l10n.t('Through kubectl'), 'cloud', l10n.t('With copies of the certificates on this machine')),
-    ],
+    ]),
   });
   return typeof answer === 'object' && answer.value === 'ssh'
     ? askThroughSsh(place, kept, programs, nodes)

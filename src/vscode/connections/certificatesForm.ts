@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import { canAccess } from '../../core/base/regularFile';
 import { hasPrivateAuthority } from '../../sources/privateAuthority';
 import { separator } from '../shared/dialogs/dialogs';
@@ -14,8 +15,8 @@ type Field = FileField | 'serverName';
 type Action = 'done' | 'source' | Field | `clear ${Field}`;
 
 /**
- * Asks for certificates, key and server name in one list, which stays open until its first row is chosen. As part of a form, it
- * keeps the changes when it is closed: the form asks before it discards anything.
+ * Asks for certificates, key and server name in one list, which stays open until its first row is chosen. As part of a
+ * form, it keeps the changes when it is closed: the form asks before it discards anything.
  */
 export async function askCertificates(place: StepPlace, draft: ConnectionDraft): Promise<FormAnswer<TlsDraft>> {
   let tls = draft.tls ?? {};
@@ -115,9 +116,9 @@ function choicesOf(tls: TlsDraft, hasSources: boolean): readonly (Choice<Action>
   const none = l10n.t('none');
   const source = tls.source ? describeTls(tls) : l10n.t('files of this machine');
   const serverName = row('serverName', l10n.t('Server Name…'), 'server', l10n.t('the host of the endpoint'));
-  return [
+  return presentItems([
     iconChoice('done', l10n.t('Continue'), 'arrow-right'),
-    ...(hasSources ? [iconChoice('source', l10n.t('Source'), 'arrow-swap', source)] : []),
+    hasSources && iconChoice('source', l10n.t('Source'), 'arrow-swap', source),
     separator(l10n.t('Server verification')),
     ...(tls.source === 'talosctl' || tls.source === 'pod'
       ? [serverName]
@@ -128,7 +129,7 @@ function choicesOf(tls: TlsDraft, hasSources: boolean): readonly (Choice<Action>
           row('certificateFile', l10n.t('Client Certificate…'), 'file', none),
           row('keyFile', l10n.t('Client Key…'), 'key', none),
         ]),
-  ];
+  ]);
 }
 
 /** Returns true for a client certificate without its key, or the reverse. */

@@ -7,8 +7,8 @@ import type { Services } from '../shared/services';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
 
 /**
- * Connects, and returns true if the connection is established. An error message offers to correct the connection; the function
- * does not wait for the user's answer. Cancelling shows no message.
+ * Connects, and returns true if the connection is established. An error message offers to correct the connection; the
+ * function does not wait for the user's answer. Cancelling shows no message.
  */
 export async function connectAndReport(
   services: Pick<Services, 'connections'>,
@@ -28,7 +28,9 @@ export async function connectAndReport(
   }
 }
 
-/** Warns if the cluster refuses writes. The connection succeeds anyway, because its members still respond individually. */
+/**
+ * Warns if the cluster refuses writes. The connection succeeds anyway, because its members still respond individually.
+ */
 async function warnOfOutage({ connections }: Pick<Services, 'connections'>, target: ConnectionTarget): Promise<void> {
   await connections.check(target.connectionId);
   const { outage, alarm } = connections.find(target.connectionId)?.condition ?? {};

@@ -1,6 +1,6 @@
 /**
- * The commands for connections. Loaded when one of them runs first: in most windows, connections are only opened by expanding a
- * row.
+ * The commands for connections. Loaded when one of them runs first: in most windows, connections are only opened by
+ * expanding a row.
  */
 
 import * as l10n from '@vscode/l10n';
@@ -109,12 +109,17 @@ export async function disconnect({ connections }: Services, target: unknown): Pr
   }
 }
 
-/** Opens the settings of connections. Connections belong to the machine that the extension runs on, and so do their settings. */
+/**
+ * Opens the settings of connections. Connections belong to the machine that the extension runs on, and so do their
+ * settings.
+ */
 export async function openSettings(): Promise<void> {
   const query = `@ext:${extensionId}`;
-  await (vscode.env.remoteName === undefined
-    ? vscode.commands.executeCommand('workbench.action.openSettings', query)
-    : vscode.commands.executeCommand('workbench.action.openRemoteSettings', { query }));
+  if (vscode.env.remoteName === undefined) {
+    await vscode.commands.executeCommand('workbench.action.openSettings', query);
+  } else {
+    await vscode.commands.executeCommand('workbench.action.openRemoteSettings', { query });
+  }
 }
 
 function namesOfOthers({ connections }: Services, connection?: Connection): readonly string[] {

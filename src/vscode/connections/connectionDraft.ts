@@ -7,7 +7,10 @@ export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file' | 'pro
 
 export type TlsDraft = NonNullable<ConnectionDraft['tls']>;
 
-/** Returns the fields to save: without options that are off or empty, and without certificates that no endpoint would use. */
+/**
+ * Returns the fields to save: without options that are off or empty, and without certificates that no endpoint would
+ * use.
+ */
 export function fieldsOf(draft: ConnectionDraft): ConnectionDraft {
   const tls = usesTls(draft.endpoints) ? withoutEmpty(draft.tls ?? {}) : {};
   const fields = withoutEmpty({ ...draft, tls: Object.keys(tls).length > 0 ? tls : undefined });

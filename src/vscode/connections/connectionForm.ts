@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import type { EncryptionPolicy } from '../../core/encryption/audit/policy';
 import { placeOf } from '../../report/connectionConfiguration';
 import { usesTls } from '../../sources/settings/endpointInput';
@@ -44,8 +45,8 @@ export interface FormOptions {
 }
 
 /**
- * Shows all fields of a connection in one list. Choosing an option toggles it; choosing any other row asks for its field. Then
- * the first row, which accepts the form, is selected again. Asks before it discards changes.
+ * Shows all fields of a connection in one list. Choosing an option toggles it; choosing any other row asks for its
+ * field. Then the first row, which accepts the form, is selected again. Asks before it discards changes.
  */
 export async function askConnection(
   draft: ConnectionDraft,
@@ -144,7 +145,7 @@ function choicesOf(
   });
   const none = l10n.t('none');
   const changes = describeWritePolicy(draft);
-  const first: (Choice<Action> | vscode.QuickPickItem)[] = [
+  const first = presentItems<Choice<Action> | vscode.QuickPickItem>([
     row('done', acceptLabel, 'check'),
     row('test', l10n.t('Test Connection'), 'pulse'),
     separator(l10n.t('Cluster')),
@@ -154,9 +155,7 @@ function choicesOf(
       buttonValue: 'where',
     },
     row('name', l10n.t('Name…'), 'edit', draft.name),
-    ...(usesTls(draft.endpoints)
-      ? [row('tls', l10n.t('Certificates…'), 'verified', describeTls(draft.tls ?? {}))]
-      : []),
+    usesTls(draft.endpoints) && row('tls', l10n.t('Certificates…'), 'verified', describeTls(draft.tls ?? {})),
     row('username', l10n.t('User…'), 'person', draft.username || none),
     separator(l10n.t('Safety')),
     row('readOnly', l10n.t('Changes'), 'shield', changes),
@@ -166,7 +165,7 @@ function choicesOf(
       draft.production,
       l10n.t('Marked in the view; deletions, restores and maintenance require typed confirmation'),
     ),
-  ];
+  ]);
   if (!showsAll) {
     return [...first, row('more', l10n.t('More…'), 'ellipsis', l10n.t('Encryption at rest, color, label, delimiter'))];
   }
@@ -325,8 +324,8 @@ export async function editInForm(
 const providers = ['kms v2', 'secretbox', 'aesgcm', 'aescbc'] as const;
 
 /**
- * Asks which resources must be encrypted, and with which providers. Returns an empty policy if no resource is selected, and
- * undefined if the user closes a dialog.
+ * Asks which resources must be encrypted, and with which providers. Returns an empty policy if no resource is selected,
+ * and undefined if the user closes a dialog.
  */
 async function askPolicy(title: string, current: EncryptionPolicy): Promise<EncryptionPolicy | undefined> {
   const names = Object.keys(current);

@@ -48,7 +48,9 @@ export function stepLines(
   });
 }
 
-/** Returns the step at which an error occurs; undefined if the certificates could not be read, which precedes all steps. */
+/**
+ * Returns the step at which an error occurs; undefined if the certificates could not be read, which precedes all steps.
+ */
 function stepOf({ code, facts: { reason, path, program } }: EtcdscopeError): Step | undefined {
   if (/^(file|configuration)\.|^tls\.(bad|keyMismatch)/.test(code) || path !== undefined || program === 'talosctl') {
     return undefined;

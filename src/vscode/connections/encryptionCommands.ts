@@ -63,7 +63,11 @@ async function setKeys(
   { configuration: { id, file } }: Connection,
   keys: SnapshotKeys,
 ): Promise<void> {
-  await (file ? openSnapshots.setKeys(id, keys) : connectionSettings.update(id, keys));
+  if (file) {
+    await openSnapshots.setKeys(id, keys);
+  } else {
+    await connectionSettings.update(id, keys);
+  }
 }
 
 /** Returns the KMS v2 plugins of a configuration, without duplicates. */
@@ -74,7 +78,10 @@ function pluginsOf(file: KeyFile): readonly KmsProvider[] {
   return [...new Map(plugins.map(provider => [provider.name, provider])).values()];
 }
 
-/** Returns the plugin that a command's argument names. The argument is checked, because any extension can call the command. */
+/**
+ * Returns the plugin that a command's argument names. The argument is checked, because any extension can call the
+ * command.
+ */
 function pluginIn(target: unknown): string | undefined {
   const plugin = isRecord(target) ? target.plugin : undefined;
   return typeof plugin === 'string' && plugin !== '' ? plugin : undefined;

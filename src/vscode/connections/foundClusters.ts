@@ -31,18 +31,21 @@ export type CommandCluster = Pick<FoundCluster, 'draft' | 'notes'>;
 /** Where the copies belong. */
 const copiesFolder = '~/.etcd-certificates';
 
-/** The folder in which kubeadm keeps the certificates of a stacked etcd member (kubernetes/kubernetes, cmd/kubeadm constants.go). */
+/**
+ * The folder in which kubeadm keeps the certificates of a stacked etcd member (kubernetes/kubernetes, cmd/kubeadm
+ * constants.go).
+ */
 const kubeadmFolder = '/etc/kubernetes/pki/etcd';
 
 /**
- * Client certificates and keys that kubeadm creates there. The first pair is for health checks only; the member's own pair also
- * works for a client.
+ * Client certificates and keys that kubeadm creates there. The first pair is for health checks only; the member's own
+ * pair also works for a client.
  */
 const kubeadmPairs = ['healthcheck-client', 'server'];
 
 /**
- * Finds clusters in the environment variables of etcdctl and in kubeadm's folder. Never throws: clusters with unreadable files
- * are omitted. No file is opened; a pair is offered if its key is readable.
+ * Finds clusters in the environment variables of etcdctl and in kubeadm's folder. Never throws: clusters with
+ * unreadable files are omitted. No file is opened; a pair is offered if its key is readable.
  */
 export async function findClusters(environment: Variables, folder = kubeadmFolder): Promise<readonly FoundCluster[]> {
   const found = [await fromEnvironment(environment), await fromKubeadm(folder)];
@@ -55,7 +58,10 @@ export function isCommand(text: string): boolean {
   return etcdOfApiServer(text) !== undefined || namesCluster(collectSettings(flags, variables));
 }
 
-/** Returns the cluster of a text for which {@link isCommand} is true. @throws SettingError if a setting is invalid or refused. */
+/**
+ * Returns the cluster of a text for which {@link isCommand} is true.
+ * @throws SettingError if a setting is invalid or refused.
+ */
 export async function readCommand(text: string): Promise<CommandCluster> {
   const draft = etcdOfApiServer(text)?.reach;
   const { flags, variables } = splitCommand(text);
@@ -130,7 +136,8 @@ async function fromKubeadm(folder: string): Promise<FoundCluster | undefined> {
   }
   const endpoints = ['https://127.0.0.1:2379'];
   for (const pair of kubeadmPairs) {
-    const [certificateFile, keyFile] = [join(folder, `${pair}.crt`), join(folder, `${pair}.key`)];
+    const certificateFile = join(folder, `${pair}.crt`);
+    const keyFile = join(folder, `${pair}.key`);
     if ((await canAccess(certificateFile)) && (await canAccess(keyFile))) {
       const tls = { caFile, certificateFile, keyFile };
       return { source: 'kubeadm', draft: { endpoints, tls } };

@@ -3,7 +3,10 @@ import type { ChangeQuestion } from '../../capabilities/clusterChange';
 import { firstNames, firstTexts, nameText, numberText, quotedText, shortened } from '../../report/messageText';
 import type { ConnectionImport, SharedConnection } from '../../sources/settings/connectionsFile';
 
-/** Fields that use no files or programs of this machine. The question points out every other field, including any that a later version adds. */
+/**
+ * Fields that use no files or programs of this machine. The question points out every other field, including any that a
+ * later version adds.
+ */
 const harmless: ReadonlySet<string> = new Set([
   'name',
   'endpoints',
@@ -20,7 +23,9 @@ const harmless: ReadonlySet<string> = new Set([
 
 const maxListed = 10;
 
-/** Returns the question before an import. However long the file is, each kind of field that uses this machine is named. */
+/**
+ * Returns the question before an import. However long the file is, each kind of field that uses this machine is named.
+ */
 export function importQuestion({ added, taken, marked, problems }: ConnectionImport): ChangeQuestion {
   const section = (title: string, lines: readonly string[]) =>
     lines.length > 0 ? [{ title, items: lines.map(line => [line]) }] : [];

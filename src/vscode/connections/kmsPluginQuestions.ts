@@ -13,8 +13,8 @@ export function socketPath(endpoint: string): string {
 }
 
 /**
- * Asks whether a plugin from a configuration may be called, and at which socket. Returns undefined if not: no plugin is called
- * without the user's consent.
+ * Asks whether a plugin from a configuration may be called, and at which socket. Returns undefined if not: no plugin is
+ * called without the user's consent.
  */
 export async function askWhetherToCall(title: string, { name, endpoint }: KmsProvider): Promise<string | undefined> {
   const path = socketPath(endpoint);
@@ -38,7 +38,9 @@ export async function askWhetherToCall(title: string, { name, endpoint }: KmsPro
   return answer === 'here' ? path : (await askSocket(title, name, path)) || undefined;
 }
 
-/** Asks for the socket of a plugin. Returns an empty string for no socket, and undefined if the user closed the input. */
+/**
+ * Asks for the socket of a plugin. Returns an empty string for no socket, and undefined if the user closed the input.
+ */
 export async function askSocket(title: string, name: string, path: string): Promise<string | undefined> {
   const answer = await askText({
     title,
@@ -78,7 +80,10 @@ export async function askPluginName(title: string, names: readonly string[]): Pr
   return acceptedValue(answer)?.trim();
 }
 
-/** Returns the plugins after changing the socket of one, or removing it if the socket is empty. Undefined if no plugin remains. */
+/**
+ * Returns the plugins after changing the socket of one, or removing it if the socket is empty. Undefined if no plugin
+ * remains.
+ */
 export function withPlugin(plugins: KmsPlugins | undefined, name: string, socket: string): KmsPlugins | undefined {
   const others = Object.entries(plugins ?? {}).filter(([known]) => known !== name);
   const all = socket === '' ? others : [...others, [name, socket] as const];

@@ -108,8 +108,8 @@ function isChoice<T>(item: Choice<T> | vscode.QuickPickItem): item is Choice<T> 
 }
 
 /**
- * Shows an input and waits for the answer. The input stays open when it loses the focus, so that the user can look up a path in
- * the meantime.
+ * Shows an input and waits for the answer. The input stays open when it loses the focus, so that the user can look up a
+ * path in the meantime.
  */
 async function answer<T>(
   input: vscode.InputBox | vscode.QuickPick<vscode.QuickPickItem>,

@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import { isRecord } from '../../core/base/isRecord';
 import { readTextFile } from '../../core/base/textFile';
 import { views } from '../../manifest/ids';
@@ -85,11 +86,11 @@ export async function moveToGroup(services: ConnectionFeatureServices, target: u
   const title = l10n.t('Move {0} to a Group', shortened(name));
   const groups = new Set(connections.all.flatMap(({ configuration }) => configuration.group ?? []));
   const choice = await showQuickPick<vscode.QuickPickItem & { readonly group?: string }>(
-    [
+    presentItems([
       ...[...groups].filter(group => group !== current).map(group => ({ label: shortened(group), group })),
       { label: l10n.t('New Group…') },
-      ...(current === undefined ? [] : [{ label: l10n.t('No Group'), group: '' }]),
-    ],
+      current !== undefined && { label: l10n.t('No Group'), group: '' },
+    ]),
     { title },
   );
   const group = choice && (choice.group ?? (await showInputBox({ title, prompt: l10n.t('The name of the group') })));

@@ -31,8 +31,8 @@ export function acceptedValue<T>(answer: FormAnswer<T>): T | undefined {
 export type Step<State> = (state: State, place: Omit<StepPlace, 'title'>) => Promise<FormAnswer<State>>;
 
 /**
- * Runs steps forwards and backwards, and keeps the input when the user goes back. The steps can depend on the input of earlier
- * ones. Returns the final state, or undefined if the user closed a step.
+ * Runs steps forwards and backwards, and keeps the input when the user goes back. The steps can depend on the input of
+ * earlier ones. Returns the final state, or undefined if the user closed a step.
  */
 export async function runSteps<State>(
   start: State,

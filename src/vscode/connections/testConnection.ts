@@ -26,8 +26,8 @@ import { stepLines } from './connectionSteps';
 const maxNamedMembers = 10;
 
 /**
- * Connects with a configuration without saving it, and shows the result: each step, the reachable members and the version. Returns true
- * if the cluster accepted the connection.
+ * Connects with a configuration without saving it, and shows the result: each step, the reachable members and the
+ * version. Returns true if the cluster accepted the connection.
  */
 export async function testConnection(
   { openConnection, log }: Pick<ConnectionServices, 'openConnection'> & { readonly log: Log },
@@ -46,9 +46,11 @@ export async function testConnection(
       }
     });
     const options = { modal: true, detail: lines.join('\n') };
-    await (isHealthy
-      ? showInformationMessage(l10n.t("'{0}' accepts the connection.", name), options)
-      : showWarningMessage(l10n.t("'{0}' accepts the connection, but has problems.", name), options));
+    if (isHealthy) {
+      await showInformationMessage(l10n.t("'{0}' accepts the connection.", name), options);
+    } else {
+      await showWarningMessage(l10n.t("'{0}' accepts the connection, but has problems.", name), options);
+    }
     return true;
   } catch (error) {
     if (!hasCode(error, 'cancelled')) {

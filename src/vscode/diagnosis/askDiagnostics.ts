@@ -1,6 +1,7 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../core/base/collections';
 import { isCluster, sshHosts } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { type DiagnosticsSources, sourcesOfConnection } from '../../sources/diagnostics/gatherDiagnostics';
@@ -43,7 +44,7 @@ export async function askDiagnostics(services: Services): Promise<ChosenDiagnost
   const throughSsh = l10n.t(
     'Reads logs and settings, and asks each member with the client key of its node. Changes nothing.',
   );
-  const choices = [
+  const choices = presentItems([
     choice('remote', l10n.t('Through ssh…'), throughSsh, askNodes),
     choice(
       'folder-opened',
@@ -55,13 +56,10 @@ export async function askDiagnostics(services: Services): Promise<ChosenDiagnost
     choice('clippy', l10n.t('Clipboard'), l10n.t('A few lines of a log can be enough'), async () =>
       pasted(l10n.t('Clipboard'), await vscode.env.clipboard.readText()),
     ),
-    ...(document
-      ? [
-          choice('file', l10n.t('Open Editor'), shortened(basename(document.fileName)), () =>
-            isSaved ? diagnosticsOfFiles([document.uri]) : pasted(basename(document.fileName), document.getText()),
-          ),
-        ]
-      : []),
+    document &&
+      choice('file', l10n.t('Open Editor'), shortened(basename(document.fileName)), () =>
+        isSaved ? diagnosticsOfFiles([document.uri]) : pasted(basename(document.fileName), document.getText()),
+      ),
     choice(
       'cloud',
       l10n.t('Through kubectl…'),
@@ -80,7 +78,7 @@ export async function askDiagnostics(services: Services): Promise<ChosenDiagnost
       name: l10n.t('Sample'),
       paths: [join(services.extensionUri.fsPath, 'dist', 'sample-diagnosis.tar.gz')],
     })),
-  ];
+  ]);
   return (
     await showQuickPick(choices, {
       title: l10n.t('Diagnose'),

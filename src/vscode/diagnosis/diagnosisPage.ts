@@ -141,11 +141,13 @@ async function openLine(
 ): Promise<void> {
   const path = paths.get(file);
   const selection = new vscode.Range(line - 1, 0, line, 0);
-  // Unlike `showTextDocument`, this also opens files above 50 MB. `default` keeps other extensions from opening hostile text.
-  await (path &&
-    vscode.commands.executeCommand('vscode.openWith', vscode.Uri.file(path), 'default', {
+  // Unlike `showTextDocument`, this also opens files above 50 MB. `default` keeps other extensions from opening hostile
+  // text.
+  if (path) {
+    await vscode.commands.executeCommand('vscode.openWith', vscode.Uri.file(path), 'default', {
       selection,
       viewColumn: vscode.ViewColumn.Beside,
       preview: true,
-    }));
+    });
+  }
 }

@@ -5,7 +5,9 @@ import type { Services } from '../shared/services';
 
 const load = () => import('.');
 
-/** Registers Diagnose…, which explains an etcd that does not work from its logs and files, and the page of its repair. */
+/**
+ * Registers Diagnose…, which explains an etcd that does not work from its logs and files, and the page of its repair.
+ */
 export function register(services: Services): Disposable {
   return vscode.Disposable.from(
     registerReport(services, 'diagnose', 'diagnose', async () => (await load()).diagnosisPage(services)),

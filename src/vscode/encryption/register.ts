@@ -9,7 +9,8 @@ import type { Services } from '../shared/services';
 const load = () => import('.');
 
 /**
- * Registers the audit of encryption at rest, the raw bytes of a key, and the creation and rollout of EncryptionConfigurations.
+ * Registers the audit of encryption at rest, the raw bytes of a key, and the creation and rollout of
+ * EncryptionConfigurations.
  * @param memory Stores the results of audits and the rollouts for the next window.
  */
 export function register(services: Services, memory: vscode.Memento): Disposable {

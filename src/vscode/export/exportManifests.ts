@@ -24,8 +24,9 @@ import {
 import { connectionIdOf, givenRows, keyRowsOf } from '../shared/targets/selectedRows';
 
 /**
- * Exports Kubernetes objects as a YAML file for `kubectl apply`: those of the selected rows, of a namespace, or those that another
- * feature lists. This is how to restore objects through the API server, which validates them and makes what belongs to them.
+ * Exports Kubernetes objects as a YAML file for `kubectl apply`: those of the selected rows, of a namespace, or those
+ * that another feature lists. This is how to restore objects through the API server, which validates them and makes
+ * what belongs to them.
  */
 export async function exportManifests(services: Services, given: unknown, selected: unknown): Promise<void> {
   const title = l10n.t('Export as YAML for kubectl apply');
@@ -111,7 +112,9 @@ async function save(
   await vscode.commands.executeCommand('vscode.open', uri, { preview: true });
 }
 
-/** Secrets are readable in the file, so the user decides about them. Returns undefined if the user closes the question. */
+/**
+ * Secrets are readable in the file, so the user decides about them. Returns undefined if the user closes the question.
+ */
 async function choiceOfSecrets({ count, secrets }: ManifestList): Promise<'included' | 'leftOut' | undefined> {
   if (secrets === 0) {
     return 'included';

@@ -70,8 +70,8 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
       gaps,
     } = await runInWindow(services, exportCapability, shown, { toFile }, { title: l10n.t('Exporting keys') });
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
-    const [open, command] =
-      format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
+    const open = format === undefined ? l10n.t('Open Folder') : l10n.t('Open File');
+    const command = format === undefined ? 'revealFileInOS' : 'vscode.open';
     const show = gaps.length > 0 ? showWarningMessage : showInformationMessage;
     await offerCommands(show, [l10n.t('Exported {0}.', keysText(count)), ...gaps].join(' '), [open, command, uri]);
   } catch (error) {

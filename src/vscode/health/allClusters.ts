@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Urgency } from '../../capabilities/health/overview/clusterSummary';
+import { presentItems } from '../../core/base/collections';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';
 import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
@@ -62,8 +63,8 @@ function itemsOf(clusters: readonly RankedCluster[]): readonly ClusterItem[] {
     const [group, icon] = looks[urgency];
     const before = clusters[index - 1];
     const problem = verdicts[0]?.problems[0];
-    return [
-      ...(before && looks[before.urgency][0] === group ? [] : [separator(group)]),
+    return presentItems([
+      before && looks[before.urgency][0] === group ? undefined : separator(group),
       {
         label: shortened(name),
         description: summary,
@@ -71,6 +72,6 @@ function itemsOf(clusters: readonly RankedCluster[]): readonly ClusterItem[] {
         iconPath: new vscode.ThemeIcon(icon),
         connectionId: connection.configuration.id,
       },
-    ];
+    ]);
   });
 }

@@ -53,9 +53,15 @@ export class Health extends DisposableOwner {
   private readonly notice = new ThresholdNotice();
   private readonly wording: Wording;
   private readonly outdated: OutdatedReports;
-  /** The connections that the user has had checked. All their checks are full ones: a light one would forget that the data differs. */
+  /**
+   * The connections that the user has had checked. All their checks are full ones: a light one would forget that the
+   * data differs.
+   */
   private readonly fullyChecked = new Set<string>();
-  /** The last report of each connection. It outlasts an outage, but says nothing about a cluster that was restored since. */
+  /**
+   * The last report of each connection. It outlasts an outage, but says nothing about a cluster that was restored
+   * since.
+   */
   private readonly reports = new Map<
     string,
     { readonly report: HealthReport; readonly generation: number | undefined }
@@ -153,8 +159,8 @@ export class Health extends DisposableOwner {
   }
 
   /**
-   * Checks all connected clusters at this interval, including those that are connected later; 0 stops it. The first check starts
-   * immediately, because few windows stay open for a day.
+   * Checks all connected clusters at this interval, including those that are connected later; 0 stops it. The first
+   * check starts immediately, because few windows stay open for a day.
    */
   repeatEvery(minutes: number): void {
     this.pause = minutes * 60_000;
@@ -200,7 +206,10 @@ export class Health extends DisposableOwner {
     }
   }
 
-  /** Shows in the status bar that a cluster cannot be checked. Without a notification: nobody may need all clusters right now. */
+  /**
+   * Shows in the status bar that a cluster cannot be checked. Without a notification: nobody may need all clusters
+   * right now.
+   */
   private noteFailure({ configuration, state }: Connection): void {
     if (state.kind !== 'failed') {
       return;

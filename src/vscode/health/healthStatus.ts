@@ -49,7 +49,9 @@ export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[]
   };
 }
 
-/** Returns the status of a cluster that cannot be checked, because connecting fails for a reason other than an outage. */
+/**
+ * Returns the status of a cluster that cannot be checked, because connecting fails for a reason other than an outage.
+ */
 export function unopenedStatus(connectionId: string, error: EtcdscopeError, wording: Wording): ClusterVerdict {
   const { summary, sentence } = problemText(error, wording);
   return {

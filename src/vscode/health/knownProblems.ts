@@ -19,8 +19,8 @@ const outage: Statuses = new Map([
 const ranks: Readonly<Record<CheckStatus, number>> = { ok: 0, unknown: 0, warning: 1, critical: 2 };
 
 /**
- * Detects problems that earlier checks did not find. The verdict alone does not show them: a cluster that is critical because of
- * plaintext Secrets is still critical when it loses quorum.
+ * Detects problems that earlier checks did not find. The verdict alone does not show them: a cluster that is critical
+ * because of plaintext Secrets is still critical when it loses quorum.
  */
 export class KnownProblems {
   private readonly known = new Map<string, Known>();
@@ -49,9 +49,9 @@ export class KnownProblems {
   }
 
   /**
-   * Returns the checks whose problem is new or worse since the previous check, if it makes the verdict worse, is critical or
-   * threatens the availability. Of the first report, only critical problems that concern availability or data. Each problem is returned
-   * only once.
+   * Returns the checks whose problem is new or worse since the previous check, if it makes the verdict worse, is
+   * critical or threatens the availability. Of the first report, only critical problems that concern availability or
+   * data. Each problem is returned only once.
    */
   take(connectionId: string): ReadonlySet<CheckId> {
     const problems = this.unannounced.get(connectionId) ?? new Set();
@@ -77,8 +77,8 @@ function statusesOf(outcome: HealthOutcome): Statuses {
 }
 
 /**
- * Keeps the last known status of checks without a result. Otherwise, all problems that cannot be read during an outage would be
- * reported as new afterwards.
+ * Keeps the last known status of checks without a result. Otherwise, all problems that cannot be read during an outage
+ * would be reported as new afterwards.
  */
 function withUnknown(found: Statuses, before: Statuses = new Map()): Statuses {
   const quorum = found.get('quorum');

@@ -8,6 +8,7 @@ import {
   verdictWord,
   type Wording,
 } from '../../capabilities/health';
+import { presentItems } from '../../core/base/collections';
 import { isAboutExposure } from '../../core/health/checkTraits';
 import type { CheckId } from '../../core/health/healthReport';
 import { defaultThresholds } from '../../core/health/thresholds';
@@ -37,11 +38,11 @@ export class ThresholdNotice {
       return;
     }
     const openSettings = l10n.t('Open Settings');
-    const sentence = [
+    const sentence = presentItems([
       thresholdProblemSentence(first),
       l10n.t('The default is used instead.'),
-      ...(others.length > 0 ? [l10n.t('Further problems: {0}.', numberText(others.length))] : []),
-    ].join(' ');
+      others.length > 0 && l10n.t('Further problems: {0}.', numberText(others.length)),
+    ]).join(' ');
     await offerCommands(showWarningMessage, sentence, [openSettings, 'workbench.action.openSettings', place]);
   }
 }
@@ -63,7 +64,8 @@ function thresholdProblemSentence({ path, kind }: ThresholdProblem): string {
 }
 
 /**
- * Shows new problems from a background check in a notification that opens the Overview. Does not wait for the user's answer.
+ * Shows new problems from a background check in a notification that opens the Overview. Does not wait for the user's
+ * answer.
  * @param problems The checks that found them. If empty, no notification is shown.
  */
 export function notifyProblems(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wording: Wording): void {

@@ -30,8 +30,8 @@ export class OutdatedReports {
   }
 
   /**
-   * Checks a cluster again if it was checked before. A check that is already running does not count, because it began before the
-   * change.
+   * Checks a cluster again if it was checked before. A check that is already running does not count, because it began
+   * before the change.
    */
   async replace(connectionId: string): Promise<void> {
     if (this.waiting.has(connectionId)) {

@@ -3,14 +3,14 @@ import type { CheckStatus } from '../../core/health/healthReport';
 import type { Connections } from '../shared/connections/connection';
 
 /**
- * Milliseconds until a bad verdict is checked again. The pause doubles for as long as the verdict stays the same: a check
- * makes the members hash their data, which is an additional load on a cluster with problems.
+ * Milliseconds until a bad verdict is checked again. The pause doubles for as long as the verdict stays the same: a
+ * check makes the members hash their data, which is an additional load on a cluster with problems.
  */
 const firstPause = 30_000;
 const maxPause = 3_600_000;
 /**
- * The maximum pause while members are down. It is shorter because the condition of a connection does not include members that are
- * not among its endpoints.
+ * The maximum pause while members are down. It is shorter because the condition of a connection does not include
+ * members that are not among its endpoints.
  */
 const maxOutagePause = 300_000;
 

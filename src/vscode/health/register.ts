@@ -6,7 +6,9 @@ import { healthIntervalMinutes, onDidChangeSettings } from '../shared/settings';
 
 const load = () => import('.');
 
-/** Registers the Overview of a cluster, the health check with its optional interval, and the dashboard of the members. */
+/**
+ * Registers the Overview of a cluster, the health check with its optional interval, and the dashboard of the members.
+ */
 export function register(services: Services): Disposable {
   const disposables = new DisposableStore();
   let isLoaded = false;

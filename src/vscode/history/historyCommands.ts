@@ -21,13 +21,18 @@ const maxSearched = 64 * 1024;
 /** A value or a diff opens beside the page, so that the user can go through its rows. */
 export const besidePage = { preview: true, preserveFocus: true, viewColumn: vscode.ViewColumn.Beside } as const;
 
-/** Shows the history of a key, a prefix or a connection. Without a target, that of the key in the active editor, if there is one. */
+/**
+ * Shows the history of a key, a prefix or a connection. Without a target, that of the key in the active editor, if
+ * there is one.
+ */
 export async function showHistory(given: unknown): Promise<unknown> {
   const target = isConnectionTarget(given) ? given : givenTarget(given);
   return vscode.commands.executeCommand(isKeyTarget(target) ? commands.showKeyHistory : commands.whatChanged, target);
 }
 
-/** Shows the keyspace at an earlier revision in the tree: that of a write in the history, or one that the user enters. */
+/**
+ * Shows the keyspace at an earlier revision in the tree: that of a write in the history, or one that the user enters.
+ */
 export async function browseAtRevision(services: Services, target: unknown): Promise<void> {
   const { connections } = services;
   const title = l10n.t('Browse at Revision');
@@ -89,7 +94,9 @@ export async function compareWrite(row: RevisionRow): Promise<void> {
   await vscode.commands.executeCommand('vscode.diff', uriAt(row, previous), uriAt(row, written), title, options);
 }
 
-/** Returns the position of the first field that a row names. The first line that differs is usually only `generation`. */
+/**
+ * Returns the position of the first field that a row names. The first line that differs is usually only `generation`.
+ */
 async function placeOfChange(row: RevisionRow): Promise<vscode.Range | undefined> {
   const [field] = changedFields(row);
   if (!field || field.what === 'removed' || (row.details?.size ?? 0) > maxSearched) {

@@ -57,7 +57,10 @@ interface Page {
   reading?: { isOutdated: boolean } | undefined;
 }
 
-/** A read replays history on the member, so the page rests several times as long as one took, up to `maxRest` milliseconds. */
+/**
+ * A read replays history on the member, so the page rests several times as long as one took, up to `maxRest`
+ * milliseconds.
+ */
 const restFactor = 5;
 const maxRest = 30_000;
 
@@ -234,8 +237,8 @@ export class KeyHistories extends DisposableOwner {
   }
 
   /**
-   * Returns the row with revisions that can be read. Revisions are compacted while the page lists them, so this reads the history
-   * again if necessary. If the row is no longer in it, informs the user and returns undefined.
+   * Returns the row with revisions that can be read. Revisions are compacted while the page lists them, so this reads
+   * the history again if necessary. If the row is no longer in it, informs the user and returns undefined.
    * @throws EtcdscopeError what `requireGeneration` throws.
    */
   private async findReadableRow(page: Page, row: RevisionRow): Promise<RevisionRow | undefined> {

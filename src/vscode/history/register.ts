@@ -37,7 +37,9 @@ export function register(services: Services): Disposable {
   );
 }
 
-/** Marks the tabs of earlier revisions, also those that VS Code opens and names itself, such as that of a definition. */
+/**
+ * Marks the tabs of earlier revisions, also those that VS Code opens and names itself, such as that of a definition.
+ */
 function decorationOfPast({ scheme, query }: vscode.Uri): vscode.FileDecoration | undefined {
   const [, revision] = scheme === keyScheme ? (/^revision=(\d+)/.exec(query) ?? []) : [];
   return revision === undefined

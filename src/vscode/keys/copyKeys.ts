@@ -3,7 +3,7 @@ import { errorAbout } from '../../capabilities/errorAbout';
 import { maxWrittenBytes, type WritingTexts } from '../../capabilities/keys';
 import { areDifferentClusters } from '../../capabilities/sameCluster';
 import { equalBytes } from '../../core/base/bytes';
-import { type BatchLimits, batchesOf } from '../../core/base/collections';
+import { type BatchLimits, batchesOf, presentItems } from '../../core/base/collections';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { type KeyspaceReader, keysTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../core/keyspace/walkValues';
@@ -83,13 +83,11 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
     task: l10n.t('Copying keys'),
     done: (keys, total) => l10n.t('Copied {0} of {1} to {2}.', keys, total, shortened(name)),
     nothing: keys => l10n.t('There is nothing to copy: all {0} are already the same.', keys),
-    notes: [
+    notes: presentItems([
       ...notes,
       ...omitted,
-      ...(leased > 0
-        ? [l10n.t('Copied without their leases, so that they do not expire: {0}.', keysText(leased))]
-        : []),
-    ],
+      leased > 0 && l10n.t('Copied without their leases, so that they do not expire: {0}.', keysText(leased)),
+    ]),
     isFromOtherCluster:
       copies.some(({ key }) => registryOfKey(key, reader.etcdPrefixes) !== undefined) &&
       (await areDifferentClusters(

@@ -15,8 +15,8 @@ import { connectionIdOf, givenRows, type KeysRow, keyRowsOf } from '../shared/ta
 import { copyKeys } from './copyKeys';
 
 /**
- * Copies keys to another cluster, or to a different place in the same one, as the tree shows them: also from a snapshot or an earlier
- * revision.
+ * Copies keys to another cluster, or to a different place in the same one, as the tree shows them: also from a snapshot
+ * or an earlier revision.
  */
 export async function copyToConnection(services: Services, row: unknown, selected: unknown): Promise<void> {
   const target = isCopyTarget(row) ? row : await askCopy(services, givenRows(services, row, selected));
@@ -44,7 +44,10 @@ async function askCopy({ connections }: Services, given: readonly unknown[]): Pr
   return place && { rows, to: to.configuration.id, mapping: { from, to: place } };
 }
 
-/** Returns what the names of the copies begin with, unless the user chooses something else: a key, or the directory of several. */
+/**
+ * Returns what the names of the copies begin with, unless the user chooses something else: a key, or the directory of
+ * several.
+ */
 function placeOfRows(rows: readonly KeysRow[], delimiters: Delimiters): Uint8Array {
   const names = rows.map(row => ('key' in row ? row.key : row.prefix));
   const [only] = names;

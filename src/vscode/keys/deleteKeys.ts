@@ -51,7 +51,10 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
   }
 }
 
-/** Returns the plan without the keys that have only the name of a row, because the key of that row was deleted in the meantime. */
+/**
+ * Returns the plan without the keys that have only the name of a row, because the key of that row was deleted in the
+ * meantime.
+ */
 function omitCreatedAgain(plan: ChangePlan, rows: readonly KeysRow[]): ChangePlan {
   const selected = new Map(rows.filter(isKeyTarget).map(row => [latin1FromBytes(row.key), row.createRevision]));
   const changes = plan.changes.filter(({ key, before }) => {

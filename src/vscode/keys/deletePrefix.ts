@@ -11,7 +11,9 @@ import type { Services } from '../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
-/** Deletes all keys with the prefix of a row, or with one that the user enters, after showing how many and which ones. */
+/**
+ * Deletes all keys with the prefix of a row, or with one that the user enters, after showing how many and which ones.
+ */
 export async function deletePrefix(services: Services, row: unknown): Promise<void> {
   const target = isPrefixTarget(row) ? row : await askTarget(services);
   if (!target) {

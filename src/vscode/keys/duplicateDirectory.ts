@@ -16,8 +16,8 @@ import { requireGeneration } from '../shared/writes/clusterChanges';
 import { parsePairs, suggestedPair } from './replacementPairs';
 
 /**
- * Copies all keys with a prefix. The user can replace texts in the values of the copies, such as the name of the environment, and reviews
- * these changes first.
+ * Copies all keys with a prefix. The user can replace texts in the values of the copies, such as the name of the
+ * environment, and reviews these changes first.
  * @param copy asks and copies. Returns false if the user declines.
  */
 export async function duplicateDirectory(

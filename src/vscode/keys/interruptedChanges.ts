@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { interruptedProgress } from '../../capabilities/keys';
 import { hexFromBytes } from '../../core/base/bytes';
+import { presentItems } from '../../core/base/collections';
 import type { Note } from '../../core/base/workNotes';
 import type { EtcdReader } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
@@ -57,7 +58,7 @@ async function offer(
   const message = l10n.t("{0} on '{1}' was interrupted when its window ended. It began at {2}.", task, name, began);
   const finish = move?.isCopy ? l10n.t('Finish Copy') : l10n.t('Finish Move');
   const show = l10n.t('Show Keys');
-  const ask = () => showWarningMessage([message, progress].join(' ').trim(), ...(move ? [finish] : []), show);
+  const ask = () => showWarningMessage([message, progress].join(' ').trim(), ...presentItems([move && finish]), show);
   let answer = await ask();
   while (answer === show) {
     const lines = await keyLines(await liveStore(services.connections, connectionId), change);

@@ -24,8 +24,8 @@ import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 import { isShowOptions } from './openKey';
 
 /**
- * Asks for a key and opens a document for it: empty, or with the smallest object where an API server stores one. Nothing is written until
- * the user saves, and then only if the key still does not exist.
+ * Asks for a key and opens a document for it: empty, or with the smallest object where an API server stores one.
+ * Nothing is written until the user saves, and then only if the key still does not exist.
  */
 export async function newKey(services: Services, target: unknown, options?: unknown): Promise<void> {
   const { connections } = services;
@@ -83,7 +83,10 @@ async function lookUp(reader: KeyspaceReader, key: Uint8Array, parent: Uint8Arra
   return undefined;
 }
 
-/** Returns the text with which the document of a new key begins: the smallest object where an API server stores one, or nothing. */
+/**
+ * Returns the text with which the document of a new key begins: the smallest object where an API server stores one, or
+ * nothing.
+ */
 async function newKeyText(reader: KeyspaceReader, key: Uint8Array): Promise<string> {
   if (!objectOfKey(key, reader.etcdPrefixes)) {
     return '';
@@ -93,7 +96,10 @@ async function newKeyText(reader: KeyspaceReader, key: Uint8Array): Promise<stri
   return newObjectText(key, type, objectSettings().language, reader.etcdPrefixes) ?? '';
 }
 
-/** Returns the type in which the objects of a resource are stored, from the definition of a custom resource or from another object. */
+/**
+ * Returns the type in which the objects of a resource are stored, from the definition of a custom resource or from
+ * another object.
+ */
 async function typeOfResource(reader: KeyspaceReader, key: Uint8Array) {
   const object = objectOfKey(key, reader.etcdPrefixes);
   const path = textFromBytes(key) ?? '';

@@ -8,8 +8,8 @@ import { uriFromKey } from '../shared/targets/keyUri';
 import { openLastValue } from '../shared/values/openLastValue';
 
 /**
- * Opens the document of a key, in a preview tab unless the caller specifies otherwise. If the key cannot be read, the editor
- * shows why and offers to try again. For the row of a deleted key, opens its last value.
+ * Opens the document of a key, in a preview tab unless the caller specifies otherwise. If the key cannot be read, the
+ * editor shows why and offers to try again. For the row of a deleted key, opens its last value.
  */
 export async function openKey(
   { connections }: Pick<Services, 'connections'>,
@@ -36,7 +36,9 @@ export async function openKey(
   );
 }
 
-/** Returns true if the second argument of a command says how to show a document. A tree passes its selected rows there. */
+/**
+ * Returns true if the second argument of a command says how to show a document. A tree passes its selected rows there.
+ */
 export function isShowOptions(value: unknown): value is vscode.TextDocumentShowOptions {
   return isRecord(value) && ['preview', 'preserveFocus', 'viewColumn'].some(name => name in value);
 }

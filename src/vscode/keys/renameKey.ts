@@ -98,7 +98,10 @@ export interface MoveSettings {
   readonly changed?: ChangedCopies;
 }
 
-/** Carries out a request whose names were checked, and shows the new keys in the tree. Returns false if nothing was tried. */
+/**
+ * Carries out a request whose names were checked, and shows the new keys in the tree. Returns false if nothing was
+ * tried.
+ */
 export async function askAndMove(
   services: Services,
   connectionId: string,

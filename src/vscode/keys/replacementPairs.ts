@@ -2,12 +2,15 @@ import type { TextChange } from '../shared/replacements/replaceInValue';
 
 /** Between a text and its replacement. */
 const arrow = /\s*(?:→|->|=>)\s*/y;
-/** A text that contains a comma, an arrow or a quotation mark is in quotation marks, in which a backslash makes the next character literal. */
+/**
+ * A text that contains a comma, an arrow or a quotation mark is in quotation marks, in which a backslash makes the next
+ * character literal.
+ */
 const quotedPart = /"((?:[^"\\]|\\.)*)"/y;
 
 /**
- * Reads the texts to replace in values, such as `staging → qa, old.example → new.example`. An empty replacement removes the text. Returns
- * undefined if the input is not complete.
+ * Reads the texts to replace in values, such as `staging → qa, old.example → new.example`. An empty replacement removes
+ * the text. Returns undefined if the input is not complete.
  */
 export function parsePairs(input: string): readonly TextChange[] | undefined {
   const changes: TextChange[] = [];
@@ -52,7 +55,8 @@ export function suggestedPair(from: string, to: string): string {
     before.pop();
     after.pop();
   }
-  const [one, other] = [before.join('/'), after.join('/')];
+  const one = before.join('/');
+  const other = after.join('/');
   const isPlain = [one, other].every(text => text !== '' && !/[",]|->|=>|→/.test(text));
   return isPlain ? `${one} → ${other}` : '';
 }

@@ -7,8 +7,8 @@ import { showErrorMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 
 /**
- * Runs a job that reads, asks and then writes. If a cluster does not answer before anything is written, says so, with a button that runs the
- * job again: it keeps what the user has chosen.
+ * Runs a job that reads, asks and then writes. If a cluster does not answer before anything is written, says so, with a
+ * button that runs the job again: it keeps what the user has chosen.
  * @param nothing says that nothing was written, and why. Its argument is the name of the cluster.
  * @throws all other errors of the job.
  */

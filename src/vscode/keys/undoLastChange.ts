@@ -5,6 +5,7 @@ import { type UndoOutcome, undoChange } from '../../capabilities/keys';
 import { writesOfUndo } from '../../capabilities/keys/plannedWrites';
 import type { ClusterSource } from '../../capabilities/source';
 import { isObjectKey } from '../../capabilities/values/documentFormat';
+import { presentItems } from '../../core/base/collections';
 import { hasCode, throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { readPast } from '../../core/keyspace/readKey';
@@ -26,8 +27,9 @@ import { isAllSaved } from '../shared/writes/unsavedKey';
 import { followKeys } from './followEditors';
 
 /**
- * Undoes the write whose message offered it, or the last one. The latter can be long ago, so the user sees which one it is before anything is
- * written. The key binding of the etcd view passes `focused`: then it is the last one of the connection whose row has the focus.
+ * Undoes the write whose message offered it, or the last one. The latter can be long ago, so the user sees which one it
+ * is before anything is written. The key binding of the etcd view passes `focused`: then it is the last one of the
+ * connection whose row has the focus.
  */
 export async function undoLastChange(services: Services, given: unknown): Promise<void> {
   const { atRest, connections, log } = services;
@@ -123,7 +125,8 @@ async function runUndo(
 function keepRest(recentWrites: RecentWrites, write: RecentWrite, result: UndoResult): void {
   const isToContinue = result.isCancelled || (result.reason && result.withoutOwner);
   if (result.restored > 0 || isToContinue || !write.isRest) {
-    // The former values are not lost: the user can remove what is in the way. Other changes come first, and nothing is offered for ever.
+    // The former values are not lost: the user can remove what is in the way. Other changes come first, and nothing is
+    // offered for ever.
     const moved = Math.max(0, (write.move?.report.moved ?? 0) - result.restored);
     const { rewrite } = write;
     const changed = Math.max(0, (rewrite?.report.changed ?? 0) - result.restored);
@@ -152,7 +155,7 @@ async function reportUndo(
   const isObject = key !== undefined && isObjectKey(key, etcdPrefixesOf(connections, connectionId));
   const advice = isObject ? await conflictAdvice(services, write, key) : [];
   const message = [sentence, ...advice, note, reason].filter(Boolean).join(' ');
-  void show(message, ...(isObject ? [l10n.t('Show History')] : [])).then(
+  void show(message, ...presentItems([isObject && l10n.t('Show History')])).then(
     answer => answer && vscode.commands.executeCommand(commands.showHistory, { connectionId, key }),
   );
 }
@@ -170,7 +173,8 @@ async function conflictAdvice({ connections }: Services, write: RecentWrite, key
 
 /**
  * Returns the last write of the connection that the user works with. Says so if there is none.
- * @param isFocused True for that of the focused row only. Otherwise, it is the last write of the window if this connection has none.
+ * @param isFocused True for that of the focused row only. Otherwise, it is the last write of the window if this
+ * connection has none.
  */
 async function lastWrite(
   services: Services,

@@ -6,8 +6,8 @@ import type { Services } from '../shared/services';
 import { followLostWrites } from '../shared/writes/settleWrites';
 
 /**
- * Reports the changes that killed windows did not finish, as soon as their clusters are connected. Does the same for the writes of this
- * window that a cluster does not confirm.
+ * Reports the changes that killed windows did not finish, as soon as their clusters are connected. Does the same for
+ * the writes of this window that a cluster does not confirm.
  */
 export function followUnfinishedChanges(services: Services): Disposable {
   const { connections, log } = services;

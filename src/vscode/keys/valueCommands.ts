@@ -84,7 +84,10 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
   }
 }
 
-/** Replaces the value of a key with the content of a file, after a question. A Kubernetes object is encoded as when its document is saved. */
+/**
+ * Replaces the value of a key with the content of a file, after a question. A Kubernetes object is encoded as when its
+ * document is saved.
+ */
 export async function loadValue(services: Services, row: unknown): Promise<void> {
   const target = givenKey(row);
   if (!target) {

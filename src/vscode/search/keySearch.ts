@@ -11,5 +11,7 @@ export async function searchKeys(services: Services, target: unknown): Promise<v
   const connection = await chooseConnection(services, target, { title });
   const text = isRecord(target) && typeof target.query === 'string' ? target.query : '';
   const prefix = isPrefixTarget(target) ? target.prefix : undefined;
-  await (connection && findAndOpen(services, connection.configuration, { title, text, prefix }));
+  if (connection) {
+    await findAndOpen(services, connection.configuration, { title, text, prefix });
+  }
 }

@@ -21,7 +21,7 @@ export function registerCommand(
   const run = async (...args: readonly unknown[]): Promise<unknown> => {
     try {
       const own = [...callers].find(caller => (caller.id ?? id) === id && caller.isCaller(args[0]));
-      return await (own ? own.handler(args[0], id) : handler(...args));
+      return own ? await own.handler(args[0], id) : await handler(...args);
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         services.log.error(id, error);
@@ -53,8 +53,9 @@ export function showLostRow(): void {
 }
 
 /**
- * While a directory above it is refreshed, VS Code 1.139 passes undefined for a clicked row. The command would then take the selected or
- * the open key. The title of a view passes the same if no row has the focus, so its commands must work without one.
+ * While a directory above it is refreshed, VS Code 1.139 passes undefined for a clicked row. The command would then
+ * take the selected or the open key. The title of a view passes the same if no row has the focus, so its commands must
+ * work without one.
  */
 function hasLostRow(id: CommandId, args: readonly unknown[]): boolean {
   const { menus } = vscode.extensions.getExtension(extensionId)?.packageJSON.contributes ?? {};

@@ -10,8 +10,8 @@ import type { Log } from './log';
 const maxNamed = 5;
 
 /**
- * Deletes what killed windows have left on the disk, and reports the files that they did not complete. Also updates the launcher that an
- * earlier version has written.
+ * Deletes what killed windows have left on the disk, and reports the files that they did not complete. Also updates the
+ * launcher that an earlier version has written.
  * @param storage The folder of the extension's data.
  * @param extension The folder of its code.
  */

@@ -1,6 +1,6 @@
 /**
- * Writes a launcher for the command line at a stable path. The folder of the extension changes with each version, which would break saved
- * commands such as those in `.mcp.json`.
+ * Writes a launcher for the command line at a stable path. The folder of the extension changes with each version, which
+ * would break saved commands such as those in `.mcp.json`.
  */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';

@@ -9,7 +9,10 @@ import { describeError } from '../../core/base/errors';
 export class Log extends DisposableOwner {
   private readonly channel = this.disposables.add(vscode.window.createOutputChannel('etcdscope', { log: true }));
 
-  /** True after the window was closed. Tasks that are still running may fail then, and writing to a closed channel throws. */
+  /**
+   * True after the window was closed. Tasks that are still running may fail then, and writing to a closed channel
+   * throws.
+   */
   private get isClosed(): boolean {
     return this.disposables.isDisposed;
   }

@@ -35,7 +35,9 @@ export interface Selection {
    * `isLate` at its end. That selects nothing if the user has turned to a different connection in the meantime.
    */
   choose?: (connectionId: string) => void;
-  /** Selects the row that has the focus, unless it is one of several selected ones, and returns what is selected then. */
+  /**
+   * Selects the row that has the focus, unless it is one of several selected ones, and returns what is selected then.
+   */
   focused?: () => Promise<readonly ConnectionTarget[]>;
 }
 

@@ -7,6 +7,7 @@ import {
   maxSentence,
 } from '../../capabilities/history/whatChanged/journal';
 import { conditionSentences } from '../../capabilities/history/whatChanged/journalSentences';
+import { presentItems } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { ClusterCondition } from '../../core/health/members/quorum';
@@ -54,14 +55,13 @@ export class Journal extends DisposableOwner {
     const condition = current ?? before?.condition;
     this.known.set(id, { condition, generation });
     const last = () => this.stored().findLast(entry => entry.connectionId === id && entry.origin === 'seen');
-    const sentences = [
-      ...(generation > (before?.generation ?? 0)
-        ? [l10n.t('The cluster was restored from a backup, or replaced.')]
-        : []),
-      ...(state.kind === 'failed' && !file ? [l10n.t('Could not connect: {0}.', errorSummary(state.error))] : []),
+    const sentences = presentItems([
+      generation > (before?.generation ?? 0) && l10n.t('The cluster was restored from a backup, or replaced.'),
+      state.kind === 'failed' && !file && l10n.t('Could not connect: {0}.', errorSummary(state.error)),
       ...(condition ? conditionSentences(before?.condition, condition) : []),
-    ];
-    // A repeated observation is dropped: each attempt to connect fails in the same way, and other windows record it too.
+    ]);
+    // A repeated observation is dropped: each attempt to connect fails in the same way, and other windows record it
+    // too.
     if (sentences.length > 0 && sentences.join(' ') !== last()?.sentence) {
       this.add(id, { time: Date.now(), origin: 'seen', sentence: sentences.join(' ') });
     }

@@ -6,8 +6,9 @@ import { fullPath } from '../../core/base/regularFile';
 const interval = 500;
 
 /**
- * Reports the creation, change and removal of a file. It polls, because VS Code's watcher is not reliable inside a workspace: on Linux,
- * VS Code 1.139 never reported changes of 10 of 40 files whose folders were created in one step, as by a checkout.
+ * Reports the creation, change and removal of a file. It polls, because VS Code's watcher is not reliable inside a
+ * workspace: on Linux, VS Code 1.139 never reported changes of 10 of 40 files whose folders were created in one step,
+ * as by a checkout.
  * @param path Absolute, or beginning with `~/`.
  */
 export function watchFile(path: string, changed: () => void): Disposable {

@@ -36,7 +36,9 @@ export async function showAllTasks(
     return;
   }
   const picked = await showQuickPick(items, { title, placeHolder, matchOnDescription: true });
-  await (picked && vscode.commands.executeCommand(picked.command));
+  if (picked) {
+    await vscode.commands.executeCommand(picked.command);
+  }
 }
 
 /** Returns the tasks that have all words of a text, or a long word of a sentence such as "who deleted my configmap". */
@@ -51,7 +53,10 @@ function matchingTasks(items: readonly TaskItem[], text: string): readonly TaskI
   return words.length === 0 ? items : matching.map(item => ({ ...item, alwaysShow: true }));
 }
 
-/** Returns the current value of a name in a `when` clause. It is computed here, because extensions cannot read VS Code's context keys. */
+/**
+ * Returns the current value of a name in a `when` clause. It is computed here, because extensions cannot read VS Code's
+ * context keys.
+ */
 function contextValue(name: string): unknown {
   const uri = vscode.window.activeTextEditor?.document.uri;
   if (name === 'resource' || name === 'resourceScheme') {

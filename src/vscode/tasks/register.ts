@@ -10,8 +10,8 @@ import type { DeclaredCommand } from './taskList';
 const load = () => import('.');
 
 /**
- * Registers All Tasks…, the commands that only show the report of a capability, and the aliases that represent commands in the Command
- * Palette (`src/manifest/paletteList.ts`).
+ * Registers All Tasks…, the commands that only show the report of a capability, and the aliases that represent commands
+ * in the Command Palette (`src/manifest/paletteList.ts`).
  */
 export function register(services: Services, declared: readonly DeclaredCommand[]): Disposable {
   return vscode.Disposable.from(

@@ -1,21 +1,24 @@
 /**
  * Tracks, for each document, the state of the key that its text was loaded from. A save is checked against this *base*.
  *
- * VS Code refuses a save only if the modification time is newer and the size is different (microsoft/vscode, fileService.ts,
- * `validateWriteFile`), so it would silently overwrite a change of the same length. It also does not report which read became the
- * text of the editor: a comparison reads the same URI while the document is being edited. So every text that was read is
- * remembered by its digest, and becomes the base when a document without unsaved changes shows exactly this text. Earlier reads
- * are then discarded: a user who types or undoes to an earlier text still edits the latest one. Only undoing a reload returns to an earlier base.
+ * VS Code refuses a save only if the modification time is newer and the size is different (microsoft/vscode,
+ * fileService.ts, `validateWriteFile`), so it would silently overwrite a change of the same length. It also does not
+ * report which read became the text of the editor: a comparison reads the same URI while the document is being edited.
+ * So every text that was read is remembered by its digest, and becomes the base when a document without unsaved changes
+ * shows exactly this text. Earlier reads are then discarded: a user who types or undoes to an earlier text still edits
+ * the latest one. Only undoing a reload returns to an earlier base.
  *
- * If VS Code refuses a save, it offers only to overwrite everything that a different client changed. DocumentSaver can also apply
- * the user's changes to the newest value. So the stat of a save returns the base, and VS Code always leaves the decision to the
- * write.
+ * If VS Code refuses a save, it offers only to overwrite everything that a different client changed. DocumentSaver can
+ * also apply the user's changes to the newest value. So the stat of a save returns the base, and VS Code always leaves
+ * the decision to the write.
  *
- * VS Code also saves documents without unsaved changes, and reloads them. If both happen at the same time, it writes the earlier
- * text while the document shows the later one. Such a save was *overtaken*: its text belongs to the earlier base.
+ * VS Code also saves documents without unsaved changes, and reloads them. If both happen at the same time, it writes
+ * the earlier text while the document shows the later one. Such a save was *overtaken*: its text belongs to the earlier
+ * base.
  */
 
 import { LRUCache } from 'lru-cache';
+import { presentItems } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { type BaseRevision, modificationTime } from './saving/baseRevision';
@@ -52,18 +55,21 @@ interface DocumentState {
 }
 
 /**
- * Maximum number of stats per attempt that are answered with the base. VS Code also requests stats for the Explorer and for the
- * title of the tab. These requests look the same as that of a save.
+ * Maximum number of stats per attempt that are answered with the base. VS Code also requests stats for the Explorer and
+ * for the title of the tab. These requests look the same as that of a save.
  */
 const maxAnswers = 3;
-/** Maximum number of documents. One that is evicted has no known base, and the user is asked before anything is overwritten. */
+/**
+ * Maximum number of documents. One that is evicted has no known base, and the user is asked before anything is
+ * overwritten.
+ */
 const maxDocuments = 500;
 /** Maximum size of the values of all documents, in bytes. */
 const maxValueBytes = 128 * 1024 * 1024;
 
 /**
- * Maximum number of reads per document. A comparison and one or two reloads can occur before a text that was read becomes the
- * base.
+ * Maximum number of reads per document. A comparison and one or two reloads can occur before a text that was read
+ * becomes the base.
  */
 const maxReads = 4;
 
@@ -89,8 +95,8 @@ export class DocumentStates extends DisposableOwner {
   }
 
   /**
-   * Records that the document has no unsaved changes and shows this text. A text that was never read is being typed: its event
-   * arrives before the one for unsaved changes, and the base remains the same.
+   * Records that the document has no unsaved changes and shows this text. A text that was never read is being typed:
+   * its event arrives before the one for unsaved changes, and the base remains the same.
    */
   documentIsClean(uri: string, digest: string): void {
     const state = this.state(uri);
@@ -104,7 +110,10 @@ export class DocumentStates extends DisposableOwner {
     }
   }
 
-  /** Records that the user has undone or redone a reload, or continues an edit of an earlier window. @param base Undefined if it is no longer known. */
+  /**
+   * Records that the user has undone or redone a reload, or continues an edit of an earlier window.
+   * @param base Undefined if it is no longer known.
+   */
   returnTo(uri: string, base: BaseRevision | undefined): void {
     this.state(uri).base = base;
     this.changes.fire(uri);
@@ -118,9 +127,9 @@ export class DocumentStates extends DisposableOwner {
   }
 
   /**
-   * Returns true if a stat can belong to a save, and must return the base. For a newer value, VS Code would refuse the save. Any
-   * failure would be a missing file, for which it creates the parent folders: the user would not be asked whether to create a
-   * deleted key again, and an error would be about the folder.
+   * Returns true if a stat can belong to a save, and must return the base. For a newer value, VS Code would refuse the
+   * save. Any failure would be a missing file, for which it creates the parent folders: the user would not be asked
+   * whether to create a deleted key again, and an error would be about the folder.
    */
   takeStatOfSave(uri: string): boolean {
     const attempt = this.states.get(uri)?.attempt;
@@ -138,7 +147,7 @@ export class DocumentStates extends DisposableOwner {
   /** Returns the digests of the document's text and of the latest texts that were read. */
   digestsOf(uri: string): readonly string[] {
     const { base, reads = [] } = this.states.get(uri) ?? {};
-    return [...reads, ...(base ? [base] : [])].map(({ digest }) => digest);
+    return presentItems([...reads, base]).map(({ digest }) => digest);
   }
 
   baseOf(uri: string): BaseRevision | undefined {
@@ -151,7 +160,10 @@ export class DocumentStates extends DisposableOwner {
     return state?.base ?? state?.reads[0];
   }
 
-  /** Ends the attempt to save whose write has arrived with the text that the document shows. Returns the origin of this text. */
+  /**
+   * Ends the attempt to save whose write has arrived with the text that the document shows. Returns the origin of this
+   * text.
+   */
   takeOrigin(uri: string): TextOrigin {
     const state = this.state(uri);
     state.attempt = undefined;
@@ -159,7 +171,10 @@ export class DocumentStates extends DisposableOwner {
     return { base: state.base };
   }
 
-  /** Returns the origin of a written text that the document does not show; undefined unless it belongs to an overtaken save. */
+  /**
+   * Returns the origin of a written text that the document does not show; undefined unless it belongs to an overtaken
+   * save.
+   */
   takeOvertaken(uri: string, digest: string): TextOrigin | undefined {
     const state = this.states.get(uri);
     const base = state?.overtaken;
@@ -178,7 +193,10 @@ export class DocumentStates extends DisposableOwner {
     this.changes.fire(uri);
   }
 
-  /** Returns what happened to the key since the document's text was read; undefined if the text is up to date, as far as is known. */
+  /**
+   * Returns what happened to the key since the document's text was read; undefined if the text is up to date, as far as
+   * is known.
+   */
   detectExternalChange(uri: string): ExternalChange | undefined {
     return this.states.get(uri)?.externalChange;
   }

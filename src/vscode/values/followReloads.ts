@@ -1,6 +1,7 @@
 /**
- * VS Code reloads a document with a single edit from the first changed line to the last (microsoft/vscode, modelService.ts, `_computeEdits`).
- * That moves the cursor to its end, and Ctrl+Z takes it back like the user's own edit. On a busy cluster, it happens every few seconds.
+ * VS Code reloads a document with a single edit from the first changed line to the last (microsoft/vscode,
+ * modelService.ts, `_computeEdits`). That moves the cursor to its end, and Ctrl+Z takes it back like the user's own
+ * edit. On a busy cluster, it happens every few seconds.
  */
 
 import { diffArrays } from 'diff';
@@ -30,7 +31,10 @@ const maxBases = 20;
 /** With more changed lines, the cursor keeps its line number. */
 const maxEditLength = 500;
 
-/** Keeps the cursor and the base of a text right across reloads. Must be called before `trackDocumentStates`, which replaces the base. */
+/**
+ * Keeps the cursor and the base of a text right across reloads. Must be called before `trackDocumentStates`, which
+ * replaces the base.
+ */
 export function followReloads(bases: DocumentStates): Disposable {
   const histories = new WeakMap<vscode.TextDocument, TextHistory>();
   const disposables = new DisposableStore();
@@ -68,7 +72,8 @@ function followChange(
     return;
   }
   const isUndo = reason === vscode.TextDocumentChangeReason.Undo;
-  const [before, after] = isUndo ? [digest, digestOfText(text)] : [digestOfText(text), digest];
+  const before = isUndo ? digest : digestOfText(text);
+  const after = isUndo ? digestOfText(text) : digest;
   const crossed = reloads.find(reload => reload.before === before && reload.after === after);
   if (crossed) {
     // Otherwise, a save would take the missing changes of other clients for the user's edit.
@@ -99,7 +104,8 @@ function keepSelections(document: vscode.TextDocument, formerText: string, repla
 
 /** Returns where a line is after some changes. A line that was replaced keeps its place in its block. */
 function findMovedLine(parts: readonly { added: boolean; removed: boolean; count: number }[], line: number): number {
-  let [oldStart, newStart] = [0, 0];
+  let oldStart = 0;
+  let newStart = 0;
   for (const { added, removed, count } of parts) {
     if (!added && line < oldStart + count) {
       break;

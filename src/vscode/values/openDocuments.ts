@@ -79,7 +79,9 @@ export function urisOf({ input }: vscode.Tab): readonly vscode.Uri[] {
   return input instanceof vscode.TabInputTextDiff ? [input.original, input.modified] : [];
 }
 
-/** Calls `look` for every open document, for every document that is opened, and when the state of a document changes. */
+/**
+ * Calls `look` for every open document, for every document that is opened, and when the state of a document changes.
+ */
 export function followDocuments(bases: DocumentStates, look: (document: vscode.TextDocument) => void): Disposable {
   const disposables = new DisposableStore();
   disposables.add(vscode.workspace.onDidOpenTextDocument(look));

@@ -11,8 +11,9 @@ import { heldValues } from '../shared/values/heldValues';
 import type { EventEntry } from './listEntry';
 
 /**
- * Shows a key before and after an event in VS Code's diff editor. Both sides are documents of the key at a revision, with the
- * values that the watch received. Values that the watch no longer has are read from etcd, if they have not been compacted.
+ * Shows a key before and after an event in VS Code's diff editor. Both sides are documents of the key at a revision,
+ * with the values that the watch received. Values that the watch no longer has are read from etcd, if they have not
+ * been compacted.
  */
 export async function compareEvent(connectionId: string, entry: EventEntry): Promise<void> {
   const { before, after } = sidesOf(connectionId, entry);
@@ -40,7 +41,8 @@ function sidesOf(connectionId: string, entry: EventEntry) {
   const { change, key, modRevision, createRevision, version, lease } = entry;
   const sideAt = (revision: bigint, value: Uint8Array | undefined) => {
     if (value) {
-      // Only the value is shown. For the previous state, the other fields are those of the event, but nothing uses them.
+      // Only the value is shown. For the previous state, the other fields are those of the event, but nothing uses
+      // them.
       heldValues.hold(target, revision, { key, value, modRevision: revision, createRevision, version, lease });
     }
     return uriFromKey(target, { revision });
@@ -73,9 +75,11 @@ export async function actOnKey(
 ): Promise<void> {
   if (action === 'compare' || action === 'compareWithNow') {
     if (entry) {
-      await (action === 'compare'
-        ? compareEvent(target.connectionId, entry)
-        : compareWithNow(services, target.connectionId, entry));
+      if (action === 'compare') {
+        await compareEvent(target.connectionId, entry);
+      } else {
+        await compareWithNow(services, target.connectionId, entry);
+      }
     }
     return;
   }

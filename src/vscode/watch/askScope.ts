@@ -17,7 +17,10 @@ import { targetFromUri } from '../shared/targets/keyUri';
 import { rangeOfRow } from '../shared/targets/selectedRows';
 import { scopeText, type WatchScope } from './watchScope';
 
-/** Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user enters. */
+/**
+ * Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user
+ * enters.
+ */
 export async function askScope(services: Services, target: unknown): Promise<WatchScope | undefined> {
   if (isKeyTarget(target)) {
     return { connectionId: target.connectionId, key: target.key };
@@ -52,8 +55,8 @@ const patience = 2000;
 const maxOffered = 100;
 
 /**
- * Returns the scope if the user can read all of it. Otherwise, asks for a part that the user can read, because etcd rejects a
- * watch on a range with a key that the user cannot read. Undefined if the user closed the list.
+ * Returns the scope if the user can read all of it. Otherwise, asks for a part that the user can read, because etcd
+ * rejects a watch on a range with a key that the user cannot read. Undefined if the user closed the list.
  * @throws EtcdscopeError Any error of connecting; `auth.permissionDenied` if the user can read no part of the scope.
  */
 export async function askReadableScope(services: Services, scope: WatchScope): Promise<WatchScope | undefined> {

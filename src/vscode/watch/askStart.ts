@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
 import { revisionAtTime, timesSince } from '../../capabilities/history/revisionTimes';
+import { presentItems } from '../../core/base/collections';
 import { readableReader } from '../shared/connections/connectedSource';
 import { findingRevision, timeProblem } from '../shared/dialogs/askRevision';
 import { showInformationMessage, showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
@@ -10,12 +11,15 @@ import type { WatchStart } from './watchRun';
 import { scopeText, type WatchScope } from './watchScope';
 
 /**
- * Milliseconds before now at which the choice "The Last Five Minutes" starts: the compaction interval of an API server, and so
- * the history that it keeps.
+ * Milliseconds before now at which the choice "The Last Five Minutes" starts: the compaction interval of an API server,
+ * and so the history that it keeps.
  */
 const recent = 5 * 60 * 1000;
 
-/** Milliseconds to find out whether the times of revisions are known. A watch can also start while the cluster does not respond. */
+/**
+ * Milliseconds to find out whether the times of revisions are known. A watch can also start while the cluster does not
+ * respond.
+ */
 const maxWait = 1500;
 
 interface StartItem extends vscode.QuickPickItem {
@@ -31,8 +35,8 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
     iconPath: new vscode.ThemeIcon('history'),
     start: () => startAt(services, scope.connectionId, Date.now() - recent),
   };
-  const items: readonly StartItem[] = [
-    ...(timeProblem(Date.now() - recent, timed) === undefined ? [lately] : []),
+  const items: readonly StartItem[] = presentItems([
+    timeProblem(Date.now() - recent, timed) === undefined && lately,
     {
       label: l10n.t('From the Oldest Revision'),
       detail: l10n.t('The full history since the last compaction'),
@@ -44,7 +48,7 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
       iconPath: new vscode.ThemeIcon('symbol-number'),
       start: () => askRevision(services, scope.connectionId, timed),
     },
-  ];
+  ]);
   const picked = await showQuickPick(items, {
     title: l10n.t('Watch {0}', scopeText(scope)),
     placeHolder: l10n.t('Start watching from…'),

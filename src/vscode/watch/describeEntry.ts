@@ -16,7 +16,10 @@ export interface DescribeTools {
   readonly openValue?: (key: Uint8Array, value: Uint8Array, options?: OpenOptions) => Promise<OpenedValue>;
 }
 
-/** Returns who made the change. An object does not record a write of this window, but still names the managers of earlier ones. */
+/**
+ * Returns who made the change. An object does not record a write of this window, but still names the managers of
+ * earlier ones.
+ */
 export function originOf(
   { modRevision }: EventEntry,
   described: DescribedChange | undefined,
@@ -32,7 +35,8 @@ export function describeEntry(
   max: number,
   etcdPrefixes: EtcdPrefixes,
 ): DescribedChange | undefined {
-  // If the previous revision has been compacted in the meantime, the event has no previous value (WatchCreateRequest.prev_kv).
+  // If the previous revision has been compacted in the meantime, the event has no previous value
+  // (WatchCreateRequest.prev_kv).
   const isKnown = !hasDroppedValues && (change !== 'updated' || before !== undefined);
   return !isKnown ? undefined : describeChange({ key, before, after }, etcdPrefixes, { max });
 }
@@ -70,8 +74,8 @@ export function isEncrypted({ before, after, hasDroppedValues }: EventEntry): bo
 }
 
 /**
- * Returns what an event changed, with its values decrypted if the connection has the keys. For decrypted values, only the names
- * of the changed fields are included, because the user considers these objects worth encrypting.
+ * Returns what an event changed, with its values decrypted if the connection has the keys. For decrypted values, only
+ * the names of the changed fields are included, because the user considers these objects worth encrypting.
  * @throws EtcdscopeError `cancelled`.
  */
 export async function describeOpened(
@@ -88,7 +92,8 @@ export async function describeOpened(
   }
   const { key } = entry;
   const open = async (value: Uint8Array | undefined) => value && (await openValue(key, value, options)).plaintext;
-  const [before, after] = [await open(entry.before), await open(entry.after)];
+  const before = await open(entry.before);
+  const after = await open(entry.after);
   const value = { key, ...(before && { before }), ...(after && { after }) };
   return describeDecryptedChange(stored, value, max, etcdPrefixes);
 }

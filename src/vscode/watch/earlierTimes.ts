@@ -6,8 +6,8 @@ import { textLanguage } from '../../report/messageText';
 const maxKnown = 500;
 
 /**
- * Estimates when events from the history happened. An estimate can read all Leases, so only one runs at a time. A revision between two
- * revisions with the same time needs no estimate.
+ * Estimates when events from the history happened. An estimate can read all Leases, so only one runs at a time. A
+ * revision between two revisions with the same time needs no estimate.
  */
 export class EarlierTimes {
   /** The estimated time of each revision as text; empty if it is unknown. */
@@ -34,7 +34,8 @@ export class EarlierTimes {
   }
 
   private textOf(revision: bigint): string | undefined {
-    let [below, above] = [-1n, -1n];
+    let below = -1n;
+    let above = -1n;
     for (const each of this.known.keys()) {
       below = each <= revision && each > below ? each : below;
       above = each >= revision && (above < 0n || each < above) ? each : above;

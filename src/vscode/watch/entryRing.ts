@@ -13,8 +13,8 @@ export interface RingLimits {
 }
 
 /**
- * The newest entries of a watch, in order. If there are too many, the oldest are removed. If only their values are too large, the
- * oldest entries stay, but lose their values.
+ * The newest entries of a watch, in order. If there are too many, the oldest are removed. If only their values are too
+ * large, the oldest entries stay, but lose their values.
  */
 export class EntryRing {
   private readonly slots: (ListEntry | undefined)[];
@@ -41,7 +41,10 @@ export class EntryRing {
     return id >= this.firstId && id < this.nextId ? this.slots[id % this.limits.entries] : undefined;
   }
 
-  /** Returns the previous event of the same key. Undefined if it was removed, or if a gap in the history may hide a later one. */
+  /**
+   * Returns the previous event of the same key. Undefined if it was removed, or if a gap in the history may hide a
+   * later one.
+   */
   before({ id: end, key }: EventEntry): EventEntry | undefined {
     // Neighboring keys often differ only in their last byte, so it is compared first.
     const last = key.at(-1);
@@ -113,8 +116,8 @@ function bytesOf(entry: ListEntry): number {
 const maxGone = 1000;
 
 /**
- * The entries that a panel lists, oldest first. Each entry keeps its number until it is removed, so that a panel can stay at its
- * position while the list grows.
+ * The entries that a panel lists, oldest first. Each entry keeps its number until it is removed, so that a panel can
+ * stay at its position while the list grows.
  */
 export class EntryList {
   private readonly entries: ListEntry[] = [];

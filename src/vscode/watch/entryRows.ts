@@ -26,16 +26,19 @@ export interface RowTools extends DescribeTools {
   readonly clock: () => number;
 }
 
-/** Milliseconds that one batch of rows may spend on describing changes. The remaining rows get their text with a later batch. */
+/**
+ * Milliseconds that one batch of rows may spend on describing changes. The remaining rows get their text with a later
+ * batch.
+ */
 const maxTime = 12;
 /**
- * The maximum number of events whose values are read or decrypted between two batches of rows. Each may require a read from etcd
- * or a call of a plugin.
+ * The maximum number of events whose values are read or decrypted between two batches of rows. Each may require a read
+ * from etcd or a call of a plugin.
  */
 const maxOpened = 16;
 /**
- * The maximum number of calls of KMS plugins per minute. Current API servers use a single seed for everything that they write
- * until they restart.
+ * The maximum number of calls of KMS plugins per minute. Current API servers use a single seed for everything that they
+ * write until they restart.
  */
 const maxPluginCalls = 32;
 const minute = 60_000;
@@ -48,8 +51,8 @@ type Words = Pick<EventView, 'words' | 'by'>;
 export class EntryRows {
   private known = new WeakMap<EventEntry, Words>();
   /**
-   * Events whose previous value must still be read, and encrypted events that must still be decrypted. Until then, their text is
-   * based on the known values.
+   * Events whose previous value must still be read, and encrypted events that must still be decrypted. Until then,
+   * their text is based on the known values.
    */
   private unopened = new WeakSet<EventEntry>();
   private isOpening = false;
@@ -68,8 +71,8 @@ export class EntryRows {
   ) {}
 
   /**
-   * Returns the rows, and whether all of them have their text. Events that are encrypted or came without their previous value can
-   * get a better text later.
+   * Returns the rows, and whether all of them have their text. Events that are encrypted or came without their previous
+   * value can get a better text later.
    */
   rows(entries: readonly ListEntry[]): { readonly rows: readonly RowView[]; readonly isComplete: boolean } {
     const { clock } = this.tools;
@@ -120,8 +123,8 @@ export class EntryRows {
   }
 
   /**
-   * Reads and decrypts the values of entries, and updates their text. If a value cannot be decrypted, the text is based on the
-   * encrypted value.
+   * Reads and decrypts the values of entries, and updates their text. If a value cannot be decrypted, the text is based
+   * on the encrypted value.
    */
   private async open(entries: readonly EventEntry[]): Promise<void> {
     const { known, unopened, tools } = this;
@@ -143,7 +146,8 @@ export class EntryRows {
         unopened.delete(entry);
       }
     } catch (error) {
-      // The connection was closed or has different keys. Entries that are still on screen are retried with the next batch.
+      // The connection was closed or has different keys. Entries that are still on screen are retried with the next
+      // batch.
       if (!hasCode(error, 'cancelled')) {
         this.logProblem(error);
         // Otherwise, the same error would follow with every batch.

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { FieldChange } from '../../core/kubernetes/diff';
@@ -55,21 +56,21 @@ function fieldView(field: FieldChange): FieldView {
 
 function factsOf(entry: EventEntry): DetailsView['facts'] {
   const { modRevision, createRevision, version, lease, change, size, before } = entry;
-  return [
+  return presentItems([
     { name: l10n.t('revision'), value: modRevision.toLocaleString(textLanguage) },
     ...(change === 'deleted'
       ? []
-      : [
+      : presentItems([
           { name: l10n.t('created at'), value: createRevision.toLocaleString(textLanguage) },
-          ...(version === 0n ? [] : [{ name: l10n.t('version'), value: version.toLocaleString(textLanguage) }]),
+          version !== 0n && { name: l10n.t('version'), value: version.toLocaleString(textLanguage) },
           {
             name: l10n.t('value'),
             value: before ? `${bytesText(before.length)} → ${bytesText(size)}` : bytesText(size),
           },
-        ]),
-    ...(change === 'deleted' && before ? [{ name: l10n.t('value'), value: bytesText(before.length) }] : []),
-    ...(lease === 0n ? [] : [{ name: l10n.t('lease'), value: leaseText(lease) }]),
-  ];
+        ])),
+    change === 'deleted' && before && { name: l10n.t('value'), value: bytesText(before.length) },
+    lease !== 0n && { name: l10n.t('lease'), value: leaseText(lease) },
+  ]);
 }
 
 function short(text: string): string {

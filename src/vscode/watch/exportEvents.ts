@@ -11,16 +11,17 @@ import { type EventEntry, nameOfKey } from './listEntry';
 /** The maximum number of fields that a line names. */
 const maxFields = 20;
 /**
- * The maximum number of events whose previous values are read at the same time. Beyond the round-trip time to the cluster, a
- * higher number has no benefit.
+ * The maximum number of events whose previous values are read at the same time. Beyond the round-trip time to the
+ * cluster, a higher number has no benefit.
  */
 const maxReads = 64;
 /** The maximum number of calls of KMS plugins for one export. */
 const maxPluginCalls = 256;
 
 /**
- * Returns events as JSON lines, one object each. Keys that are not valid text are also included in base64. Changes are described as in the
- * watch: with short values, but not those of Secrets, of encrypted objects and of names that say that they are secret.
+ * Returns events as JSON lines, one object each. Keys that are not valid text are also included in base64. Changes are
+ * described as in the watch: with short values, but not those of Secrets, of encrypted objects and of names that say
+ * that they are secret.
  */
 export async function* exportLines(
   entries: Iterable<EventEntry>,

@@ -13,7 +13,10 @@ export class LeaseWords {
 
   constructor(private readonly store: () => Pick<EtcdReader, 'leases'>) {}
 
-  /** Returns undefined if a deleted key did not expire. Never rejects: the user may not have the permission to read leases. */
+  /**
+   * Returns undefined if a deleted key did not expire. Never rejects: the user may not have the permission to read
+   * leases.
+   */
   async wordsOf({ change, lease, leaseBefore }: EventEntry): Promise<string | undefined> {
     if (change !== 'deleted' && lease === 0n) {
       return l10n.t('no longer expires');

@@ -141,8 +141,8 @@ export function nameOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): EventNam
 }
 
 /**
- * Returns text in the notation of keys, so that no character can hide or reorder the text beside it. Long text is shortened in
- * the middle.
+ * Returns text in the notation of keys, so that no character can hide or reorder the text beside it. Long text is
+ * shortened in the middle.
  */
 export function readable(bytes: Uint8Array): string {
   const text = keyText(bytes.subarray(0, maxNameLength));
@@ -159,8 +159,8 @@ export function readable(bytes: Uint8Array): string {
 }
 
 /**
- * Returns true for an event that is about the lease of a key: it has a new one, or it may have expired. Not for objects of Kubernetes, which
- * gives each of its Events a lease.
+ * Returns true for an event that is about the lease of a key: it has a new one, or it may have expired. Not for objects
+ * of Kubernetes, which gives each of its Events a lease.
  */
 export function isAboutLease(
   { change, key, lease, leaseBefore, isEarlier }: EventEntry,

@@ -33,11 +33,15 @@ interface Base {
   readonly cluster: Pick<ClusterSource, 'configuration' | 'generation'>;
 }
 
-/** The bar of a watch that writes one key. Its text is only in memory, so that it outlasts a hidden tab but no window. */
+/**
+ * The bar of a watch that writes one key. Its text is only in memory, so that it outlasts a hidden tab but no window.
+ */
 export class PutBar {
   /** What the page has last reported. */
   draft: PutDraft;
-  /** The base of the draft, and the newest one. The page only knows their ids, so it cannot claim to have shown a key. */
+  /**
+   * The base of the draft, and the newest one. The page only knows their ids, so it cannot claim to have shown a key.
+   */
   private readonly bases = new Map<number, Base>();
   private nextBaseId = 0;
   private lastWrite: RecentWrite | undefined;
@@ -77,7 +81,8 @@ export class PutBar {
 
   /**
    * Writes a draft, after the questions that it requires. Returns what was done, or why nothing was written.
-   * @throws EtcdscopeError `key.invalid`, `key.conflict` if the key changes during a question, and the errors of any write.
+   * @throws EtcdscopeError `key.invalid`, `key.conflict` if the key changes during a question, and the errors of any
+   * write.
    */
   async put(draft: PutDraft): Promise<PutResult> {
     if (this.isWriting) {
@@ -188,7 +193,9 @@ function planPut(
   return keyWrite(cluster, key, bytesFromText(value), { before, ttl, interactive }, {});
 }
 
-/** Returns a key as its field shows it. One that is too long is omitted, because its beginning would be a different key. */
+/**
+ * Returns a key as its field shows it. One that is too long is omitted, because its beginning would be a different key.
+ */
 function keyField(key: Uint8Array): string {
   const text = keyText(key);
   return text.length > maxKeyLength ? '' : text;

@@ -6,8 +6,8 @@ import type { WatchStart } from './watchRun';
 import { bytesOfScope, type WatchScope } from './watchScope';
 
 /**
- * The maximum size of a key in bytes. VS Code stores the state of a tab in a small database, and a key can be larger than a
- * megabyte.
+ * The maximum size of a key in bytes. VS Code stores the state of a tab in a small database, and a key can be larger
+ * than a megabyte.
  */
 const maxKeyBytes = 8 * 1024;
 /** Each byte takes up to three characters of a path. */
@@ -38,8 +38,8 @@ const shape = record({
 type SavedWatch = ShapeType<typeof shape>;
 
 /**
- * Returns the state that the tab of a watch keeps for the next window. It contains neither events nor values. Undefined if the
- * key is too long.
+ * Returns the state that the tab of a watch keeps for the next window. It contains neither events nor values. Undefined
+ * if the key is too long.
  */
 export function savedWatch(scope: WatchScope, start: WatchStart): SavedWatch | undefined {
   const key = bytesOfScope(scope);

@@ -3,14 +3,16 @@ import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { maxChoices } from '../../protocol/watch';
 import { nameOfKey } from './listEntry';
 
-/** The maximum number of directories whose names are collected. Beyond that, names may be missing from the filter menus. */
+/**
+ * The maximum number of directories whose names are collected. Beyond that, names may be missing from the filter menus.
+ */
 const maxDirectories = 5000;
 const slash = 0x2f;
 
 /**
- * The resources and namespaces of all keys received so far, up to the size of a menu. All keys in a directory share both, and
- * there are far fewer directories than events. Therefore only the directory of a key is checked, without creating a string or an
- * object.
+ * The resources and namespaces of all keys received so far, up to the size of a menu. All keys in a directory share
+ * both, and there are far fewer directories than events. Therefore only the directory of a key is checked, without
+ * creating a string or an object.
  */
 export class SeenNames {
   private readonly seenResources = new Set<string>();

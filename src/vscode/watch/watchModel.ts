@@ -28,8 +28,8 @@ export interface Pin {
 const firstPinId = 2 ** 52;
 
 /**
- * The data of a watch: the newest events, those of them that are listed, pinned keys, and exact counts of all events. While the
- * watch is paused, the list does not change, but new events are still stored and counted.
+ * The data of a watch: the newest events, those of them that are listed, pinned keys, and exact counts of all events.
+ * While the watch is paused, the list does not change, but new events are still stored and counted.
  */
 export class WatchModel {
   private readonly ring: EntryRing;
@@ -86,7 +86,10 @@ export class WatchModel {
     return this.rates.totals;
   }
 
-  /** The revision of the oldest stored event, except those from before the cluster was replaced. Undefined if there is none. */
+  /**
+   * The revision of the oldest stored event, except those from before the cluster was replaced. Undefined if there is
+   * none.
+   */
   get oldestRevision(): bigint | undefined {
     for (let id = Math.max(this.ring.first, this.firstOfHistory); id < this.ring.next; id++) {
       const entry = this.ring.get(id);

@@ -221,13 +221,17 @@ export class WatchPanel implements Disposable {
   private async open() {
     const { connections } = this.services;
     const { connectionId } = this.scope;
-    await (this.mayConnect ? connections.connect(connectionId) : resumeConnection(connections, connectionId));
+    if (this.mayConnect) {
+      await connections.connect(connectionId);
+    } else {
+      await resumeConnection(connections, connectionId);
+    }
     return this.connectedStore();
   }
 
   /**
-   * Continues the watch when its connection is open again, and a restored one once the user has connected, for example with a
-   * password.
+   * Continues the watch when its connection is open again, and a restored one once the user has connected, for example
+   * with a password.
    */
   private resume({ configuration, state }: Connection): void {
     if (configuration.id !== this.scope.connectionId || state.kind !== 'connected') {
@@ -235,7 +239,11 @@ export class WatchPanel implements Disposable {
     }
     const { state: run } = this.run;
     const isWaiting = !this.mayConnect && run.kind === 'ended' && run.compactRevision === undefined;
-    void (isWaiting ? this.run.continue() : this.run.resume());
+    if (isWaiting) {
+      void this.run.continue();
+    } else {
+      void this.run.resume();
+    }
   }
 
   private connectedStore() {

@@ -8,8 +8,8 @@ import type { Mark } from './listEntry';
 import type { WatchModel } from './watchModel';
 
 /**
- * The start of a watch: the current revision, a given revision, the oldest available revision, or the revision after one that an
- * earlier window or connection has reached. That revision is only valid for the same history.
+ * The start of a watch: the current revision, a given revision, the oldest available revision, or the revision after
+ * one that an earlier window or connection has reached. That revision is only valid for the same history.
  */
 export type WatchStart =
   | { readonly from: 'now' }
@@ -42,16 +42,19 @@ export interface WatchRunOptions {
 }
 
 /**
- * The first revision of any store. If it was compacted, the server's error contains the compaction revision, and so the oldest
- * available one.
+ * The first revision of any store. If it was compacted, the server's error contains the compaction revision, and so the
+ * oldest available one.
  */
 const firstRevision = 1n;
 /**
- * Milliseconds. If a cluster is replaced a second time within this period, the watch ends. See `ConnectionSession`, which
- * connects again.
+ * Milliseconds. If a cluster is replaced a second time within this period, the watch ends. See `ConnectionSession`,
+ * which connects again.
  */
 const minReplacementInterval = 5000;
-/** Milliseconds. A quiet watch asks for progress after 5 s, so a longer silence than this is a stalled link or a machine that slept. */
+/**
+ * Milliseconds. A quiet watch asks for progress after 5 s, so a longer silence than this is a stalled link or a machine
+ * that slept.
+ */
 const maxSilence = 8000;
 /** Milliseconds within which the events arrive that were held up. */
 const catchUpTime = 1000;
@@ -76,8 +79,8 @@ export class WatchRun implements Disposable {
   private brokenSince: number | undefined;
   private replacedAt = Number.NEGATIVE_INFINITY;
   /**
-   * The mark for a new stream. It is added with the first response, because a server opens a stream before it checks whether it
-   * can serve the watch.
+   * The mark for a new stream. It is added with the first response, because a server opens a stream before it checks
+   * whether it can serve the watch.
    */
   private opening: Mark | undefined;
 
@@ -139,7 +142,10 @@ export class WatchRun implements Disposable {
     }
   }
 
-  /** Continues where the watch ended. If that revision was compacted, continues at the oldest available one and marks the gap. */
+  /**
+   * Continues where the watch ended. If that revision was compacted, continues at the oldest available one and marks
+   * the gap.
+   */
   continue(): Promise<void> {
     const { current, lastRevision } = this;
     const compactRevision = current.kind === 'ended' ? current.compactRevision : undefined;
@@ -151,8 +157,8 @@ export class WatchRun implements Disposable {
   }
 
   /**
-   * Resumes a watch that ended because its connection was closed, for example to apply a changed configuration. The connection can
-   * lead to a different cluster now, which is marked like a replaced one.
+   * Resumes a watch that ended because its connection was closed, for example to apply a changed configuration. The
+   * connection can lead to a different cluster now, which is marked like a replaced one.
    */
   async resume(): Promise<void> {
     if (this.current.kind === 'ended' && hasCode(this.current.error, 'connection.closed')) {
@@ -202,7 +208,10 @@ export class WatchRun implements Disposable {
     }
   }
 
-  /** Resets the revisions, because the cluster has a new history. Returns false if the cluster was already replaced a moment ago. */
+  /**
+   * Resets the revisions, because the cluster has a new history. Returns false if the cluster was already replaced a
+   * moment ago.
+   */
   private beginHistory(): boolean {
     const now = this.options.clock();
     const isFirst = now - this.replacedAt > minReplacementInterval;

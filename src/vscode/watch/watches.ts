@@ -19,7 +19,10 @@ const maxTogether = 10;
 /** The watches of this window, one tab each. */
 export class Watches extends DisposableOwner {
   private readonly panels = new Map<number, WatchPanel>();
-  /** Starts at the current time, so that numbers are not reused in a later window: pages remember the number of their watch. */
+  /**
+   * Starts at the current time, so that numbers are not reused in a later window: pages remember the number of their
+   * watch.
+   */
   private nextNumber = Date.now();
 
   constructor(private readonly services: Services) {
@@ -52,7 +55,10 @@ export class Watches extends DisposableOwner {
     }
   }
 
-  /** Restores a tab of an earlier window. Returns false if its connection no longer exists, or if its saved state is invalid. */
+  /**
+   * Restores a tab of an earlier window. Returns false if its connection no longer exists, or if its saved state is
+   * invalid.
+   */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
     const earlier = watchOf(kept);
     if (!earlier || !this.services.connections.find(earlier.scope.connectionId)) {

@@ -1,9 +1,10 @@
 /**
  * Shows a keyspace as *namespace › resource › object*.
  *
- * The first level of the tree is then a flat list of real directories in key order: `/registry/pods/shop/` for each expanded namespace,
- * `/registry/minions/`, and so on. Commands, refreshing and following changes treat them like any other directory. The row of a namespace
- * only groups them for display: it has no prefix, and is not the target of any command.
+ * The first level of the tree is then a flat list of real directories in key order: `/registry/pods/shop/` for each
+ * expanded namespace, `/registry/minions/`, and so on. Commands, refreshing and following changes treat them like any
+ * other directory. The row of a namespace only groups them for display: it has no prefix, and is not the target of any
+ * command.
  */
 import { knownRegistries } from '../../../capabilities/knownRegistries';
 import { bytesFromText, compareBytes, concatBytes, startsWithBytes } from '../../../core/base/bytes';
@@ -154,8 +155,8 @@ export class NamespaceLayout implements TreeLayout {
   }
 
   /**
-   * Loads the directories of the namespace of a key or a prefix. Returns false for a prefix that has no row, because its keys are in
-   * several groups.
+   * Loads the directories of the namespace of a key or a prefix. Returns false for a prefix that has no row, because
+   * its keys are in several groups.
    */
   async prepareFor(kind: LevelNode['kind'], bytes: Uint8Array): Promise<boolean> {
     await this.tree.level(this.tree.root);
@@ -219,7 +220,11 @@ export class NamespaceLayout implements TreeLayout {
     const isGone = () =>
       kind === 'namespace' && this.listing?.hasAllNamespaces === true && !this.listing.namespaces.has(name);
     const children = async () => {
-      await (kind === 'namespace' ? this.open(name) : this.tree.level(root));
+      if (kind === 'namespace') {
+        await this.open(name);
+      } else {
+        await this.tree.level(root);
+      }
       return this.rowsIn(group);
     };
     const group: GroupNode = this.groups.get(id) ?? {

@@ -1,4 +1,7 @@
-/** Finds the namespaces and the directories of resources, with a number of small reads that does not depend on the number of keys. */
+/**
+ * Finds the namespaces and the directories of resources, with a number of small reads that does not depend on the
+ * number of keys.
+ */
 import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import { Limiter } from '../../../core/base/limiter';
@@ -26,7 +29,10 @@ export interface RegistryOutline {
 const maxChildren = 1000;
 const maxDirectories = 3000;
 const maxCallsAtOnce = 4;
-/** The number of keys that are read of each resource. Most resources have fewer, and a transaction of them stays below 2 MB. */
+/**
+ * The number of keys that are read of each resource. Most resources have fewer, and a transaction of them stays below 2
+ * MB.
+ */
 const firstKeys = 100;
 const slash = 0x2f;
 
@@ -82,7 +88,8 @@ export async function readOutline(
         ? undefined
         : namespaceIn(directory.key, key),
     );
-    // A resource counts as namespaced only if all of these keys are. A key without a namespace would otherwise have no row.
+    // A resource counts as namespaced only if all of these keys are. A key without a namespace would otherwise have no
+    // row.
     const isNamespaced = namespaces.length > 0 && !namespaces.includes(undefined);
     (isNamespaced ? namespaced : clusterWide).push({
       ...directory,
@@ -97,12 +104,15 @@ export async function readOutline(
 
 /** Returns the namespace of a key or a directory below the directory of its resource; undefined if it is in none. */
 export function namespaceIn(directory: Uint8Array, key: Uint8Array): string | undefined {
-  // The namespace is taken by its position, because the directory of a custom resource's namespace looks like a cluster-scoped object.
+  // The namespace is taken by its position, because the directory of a custom resource's namespace looks like a
+  // cluster-scoped object.
   const end = key.indexOf(slash, directory.length);
   return end > directory.length ? textFromBytes(key.subarray(directory.length, end)) : undefined;
 }
 
-/** Returns the label of a resource. Custom resources include their group, because two groups can use the same plural. */
+/**
+ * Returns the label of a resource. Custom resources include their group, because two groups can use the same plural.
+ */
 function resourceName({ key, name }: LevelChild, etcdPrefixes: EtcdPrefixes): string {
   const { resource, group, what } = describeGroupedKey(key, etcdPrefixes) ?? {};
   return resource ? keyText(bytesFromText(what === 'customResource' ? `${resource}.${group}` : resource)) : name;

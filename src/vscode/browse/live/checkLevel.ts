@@ -6,9 +6,9 @@ import { exists, type KeyNode, type LoadedLevel, type PrefixNode } from '../tree
 import { cutAroundDirectories } from './levelPieces';
 
 /**
- * Returns true if a level still has the same rows, and then updates their counts. Listing takes many round trips, because it must search for
- * the directories. This takes one for every 64 of them: it counts each, and reads the keys between them. No key is counted twice, because
- * the member walks its index for every count.
+ * Returns true if a level still has the same rows, and then updates their counts. Listing takes many round trips,
+ * because it must search for the directories. This takes one for every 64 of them: it counts each, and reads the keys
+ * between them. No key is counted twice, because the member walks its index for every count.
  * @param isCountedBelow Returns true for a directory whose own rows give its count.
  * @throws whatever the reader throws.
  */

@@ -8,11 +8,16 @@ import type { KeyspaceModel } from '../keyspaceModel';
 import type { LoadedLevel, PrefixNode } from '../treeNode';
 import { checkLevel } from './checkLevel';
 
-/** Milliseconds between two rounds. A new directory is shown within 10 s, also if listing it takes twenty round trips of 250 ms. */
+/**
+ * Milliseconds between two rounds. A new directory is shown within 10 s, also if listing it takes twenty round trips of
+ * 250 ms.
+ */
 export const pollInterval = 4000;
 /** The maximum number of levels of a connection that are read at the same time. */
 const maxLevels = 20;
-/** A level pauses this many times as long as the server has worked for it, because etcd counts large directories slowly. */
+/**
+ * A level pauses this many times as long as the server has worked for it, because etcd counts large directories slowly.
+ */
 const pauseFactor = 50;
 /** Milliseconds. The time limit of a cluster that did not answer says nothing about its load. */
 const pauseAfterFailure = 30_000;
@@ -60,7 +65,9 @@ export class LevelPoller {
     return getOrCreate(this.schedules, level, () => ({ dueAt: 0, costs: [0] }));
   }
 
-  /** The health checks measure the link too, but they can be off, and their connections can lead to a different member. */
+  /**
+   * The health checks measure the link too, but they can be off, and their connections can lead to a different member.
+   */
   private async measureRoundTrip(): Promise<number> {
     const { store, tree } = this.options;
     const started = performance.now();

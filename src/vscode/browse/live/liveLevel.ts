@@ -1,4 +1,6 @@
-/** Keeps the rows of the keys in one level current. Loaded with the first key, because it needs the Kubernetes schema. */
+/**
+ * Keeps the rows of the keys in one level current. Loaded with the first key, because it needs the Kubernetes schema.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import { detailsOfPlainKey, type ObjectDetails, openDetails } from '../../../capabilities/keys/objectDetails';
@@ -20,7 +22,10 @@ const maxObjectBytes = 8 * 1024 * 1024;
 const rowsOfPage = 500;
 /** Only short values of other programs are shown. After so many bytes, only the leases of their keys are read. */
 const maxPlainBytes = 256 * 1024;
-/** Maximum number of calls to KMS plugins for a level. A current API server has one seed for all values written since it started. */
+/**
+ * Maximum number of calls to KMS plugins for a level. A current API server has one seed for all values written since it
+ * started.
+ */
 const maxPluginCalls = 16;
 /** More than the largest page. */
 const maxKeys = 6000;
@@ -198,7 +203,10 @@ export class LiveLevel {
     return pieces;
   }
 
-  /** Returns true if other keys than those of the rows can be between them: the first level, if it is grouped or limited. */
+  /**
+   * Returns true if other keys than those of the rows can be between them: the first level, if it is grouped or
+   * limited.
+   */
   private isPatchy(): boolean {
     const { tree } = this;
     return this.level.parent === tree.root && (tree.isGrouped || tree.isLimited);

@@ -1,6 +1,7 @@
 /**
- * Keeps the visible rows of one connection current. Keys are watched (`LiveLevel`). A watch has no depth, and would receive every value
- * below a directory, so directories are counted instead (`LevelPoller`). Nothing is read for a level that nobody can see.
+ * Keeps the visible rows of one connection current. Keys are watched (`LiveLevel`). A watch has no depth, and would
+ * receive every value below a directory, so directories are counted instead (`LevelPoller`). Nothing is read for a
+ * level that nobody can see.
  */
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import type { Disposable } from '../../../core/base/disposable';
@@ -35,7 +36,10 @@ export interface LiveTreeOptions {
 /** Each watch is a stream, and proxies permit as few as 100 for a connection. */
 const maxWatchesOfTree = 32;
 const maxWatchesOfLevel = 8;
-/** Milliseconds between two updates of a level, for each of its rows: VS Code sends all of them to its window if one is added. */
+/**
+ * Milliseconds between two updates of a level, for each of its rows: VS Code sends all of them to its window if one is
+ * added.
+ */
 const drawingTimePerRow = 2;
 const minDrawingPause = 200;
 const maxDrawingPause = 4000;
@@ -69,7 +73,10 @@ export class LiveTree implements Disposable {
     this.show([]);
   }
 
-  /** Follows the levels that can be seen now, and pauses the others. Call it after a listing, and when a row was expanded or collapsed. */
+  /**
+   * Follows the levels that can be seen now, and pauses the others. Call it after a listing, and when a row was
+   * expanded or collapsed.
+   */
   update(): void {
     this.show(this.tree.signal.aborted ? [] : this.findShownLevels(this.tree.root));
     let watchesLeft = maxWatchesOfTree;

@@ -1,4 +1,7 @@
-/** The questions for the kind and the namespace of a table. Each returns its new prefix, or undefined if the user closes it. */
+/**
+ * The questions for the kind and the namespace of a table. Each returns its new prefix, or undefined if the user closes
+ * it.
+ */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { knownRegistries, storesKubernetes } from '../../../capabilities/knownRegistries';
@@ -25,8 +28,8 @@ interface PrefixChoice extends vscode.QuickPickItem {
 const maxNamespaces = 10_000;
 
 /**
- * Asks for one of the kinds that have objects, or for a prefix. The question appears before the kinds are read, so that nothing
- * that the user types is lost.
+ * Asks for one of the kinds that have objects, or for a prefix. The question appears before the kinds are read, so that
+ * nothing that the user types is lost.
  * @param current The prefix that the table has.
  * @param namespace A kind with namespaces opens in this one.
  * @throws any error of the reader; `cancelled`.
@@ -92,7 +95,9 @@ function askKind(
   });
 }
 
-/** Returns the choices for a text, the best first. VS Code's own matching would take `rs` for HorizontalPodAutoscalers. */
+/**
+ * Returns the choices for a text, the best first. VS Code's own matching would take `rs` for HorizontalPodAutoscalers.
+ */
 function listChoices(kinds: readonly PrefixChoice[], text: string): readonly PrefixChoice[] {
   const word = text.trim().toLowerCase();
   const named = kinds.filter(({ names }) => names?.includes(word));
@@ -141,7 +146,10 @@ async function listKinds(
   ].sort((one, other) => one.label.localeCompare(other.label));
 }
 
-/** Asks for one of the namespaces that have objects of a kind, or for all. @throws any error of the reader; `cancelled`. */
+/**
+ * Asks for one of the namespaces that have objects of a kind, or for all.
+ * @throws any error of the reader; `cancelled`.
+ */
 export async function chooseNamespace({ reader }: Source, place: ObjectsPlace): Promise<Uint8Array | undefined> {
   const { children } = await withCancellableProgress(l10n.t('Reading namespaces'), (_report, signal) =>
     listLevel(reader, place.directory, { limit: maxNamespaces, signal }),

@@ -24,14 +24,20 @@ const ageLength = 6;
 
 let nextGeneration = 1;
 
-/** The state of a table of one directory in one source: its current rows, their order and filter, the selection and the scroll position. */
+/**
+ * The state of a table of one directory in one source: its current rows, their order and filter, the selection and the
+ * scroll position.
+ */
 export class LiveTable extends DisposableOwner {
   readonly list: RowList = new RowList(entry => this.selection.drop(entry));
   readonly selection: RowSelection = new RowSelection(this.list);
   private readonly live: LiveRows<RowCells>;
   private readonly locks = new LockQueues();
   private readonly remainingTimes: RemainingTimes | undefined;
-  /** The characters of the longest cell of each column. They never shrink, so that nothing moves sideways when a row goes. */
+  /**
+   * The characters of the longest cell of each column. They never shrink, so that nothing moves sideways when a row
+   * goes.
+   */
   private readonly lengths: number[];
   private generation = nextGeneration++;
   private visibleRows = 40;
@@ -40,7 +46,10 @@ export class LiveTable extends DisposableOwner {
   private currentSort: TableSort | undefined;
   private hasValidFilter = true;
 
-  /** Reads nothing before {@link follow}. @param onChange Called when something has changed without a call of a method. */
+  /**
+   * Reads nothing before {@link follow}.
+   * @param onChange Called when something has changed without a call of a method.
+   */
   constructor(
     readonly content: TableContent,
     onChange: () => void,
@@ -146,8 +155,8 @@ export class LiveTable extends DisposableOwner {
   }
 
   /**
-   * Returns the rows on screen, and a screen of rows above and below them. Call it once a second while the page is visible: ages count,
-   * and it starts to read the leases on screen that are due.
+   * Returns the rows on screen, and a screen of rows above and below them. Call it once a second while the page is
+   * visible: ages count, and it starts to read the leases on screen that are due.
    * @param tokens The words for the conditions of the menus that depend on the connection.
    */
   draw(tokens: string, now = Date.now()): TableRowsView {

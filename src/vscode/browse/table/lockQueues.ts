@@ -5,7 +5,10 @@ import { SortedList } from './sortedList';
 
 /** Knows which rows hold their locks, by the rule of `findLocks`, while keys come and go. */
 export class LockQueues {
-  /** By the name of a lock, the keys that its clients wait for: its own and those of the locks below it, the oldest first. */
+  /**
+   * By the name of a lock, the keys that its clients wait for: its own and those of the locks below it, the oldest
+   * first.
+   */
   private readonly queues = new Map<string, SortedList<TableRow>>();
 
   isHolder(row: TableRow): boolean {

@@ -1,7 +1,10 @@
 import type { Disposable } from '../../../core/base/disposable';
 import type { Leases } from '../../../core/etcd/leases';
 
-/** Milliseconds between two reads of a lease. Clients renew a lease after a third of its time, so a short one is read more often. */
+/**
+ * Milliseconds between two reads of a lease. Clients renew a lease after a third of its time, so a short one is read
+ * more often.
+ */
 const minReadPause = 1000;
 const maxReadPause = 5000;
 /** Milliseconds by which a read may be overdue before its time is no longer shown. */
@@ -15,7 +18,10 @@ interface LeaseTime {
   readonly dueAt: number;
 }
 
-/** The times to live of the leases on screen. A watch does not report renewals, so they are read again every few seconds. */
+/**
+ * The times to live of the leases on screen. A watch does not report renewals, so they are read again every few
+ * seconds.
+ */
 export class RemainingTimes implements Disposable {
   private known = new Map<bigint, LeaseTime>();
   private readonly ending = new AbortController();

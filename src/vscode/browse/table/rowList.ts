@@ -4,7 +4,10 @@ import type { TableRow } from './rowCells';
 import type { RowFilter } from './rowFilter';
 import { SortedList } from './sortedList';
 
-/** A key from its creation to its deletion. One that is created again is a different entry. Only {@link RowList} changes it. */
+/**
+ * A key from its creation to its deletion. One that is created again is a different entry. Only {@link RowList} changes
+ * it.
+ */
 export interface ListEntry {
   /** Unique in this window. */
   readonly id: number;
@@ -23,10 +26,11 @@ export interface RowOrder {
 let nextId = 0;
 
 /**
- * The rows of a table that match its filter, in its order. A change of one row neither sorts, filters nor counts the others.
+ * The rows of a table that match its filter, in its order. A change of one row neither sorts, filters nor counts the
+ * others.
  *
- * Shown rows are numbered from {@link first}. When rows come and go above the screen, that number changes instead of the numbers on
- * screen, so nothing jumps, and a page can ask for rows without knowing the latest changes.
+ * Shown rows are numbered from {@link first}. When rows come and go above the screen, that number changes instead of
+ * the numbers on screen, so nothing jumps, and a page can ask for rows without knowing the latest changes.
  */
 export class RowList {
   private readonly byKey = new Map<string, ListEntry>();
@@ -80,7 +84,10 @@ export class RowList {
     return entry?.isShown ? entry : undefined;
   }
 
-  /** Returns the number of an entry. For one that is no longer shown, that is the number of the row that has taken its place. */
+  /**
+   * Returns the number of an entry. For one that is no longer shown, that is the number of the row that has taken its
+   * place.
+   */
   locate(entry: ListEntry): number {
     return this.firstNumber + this.shown.rank(entry);
   }

@@ -2,8 +2,8 @@ import type { SelectionMode, Step } from '../../../protocol/tableMessages';
 import type { ListEntry, RowList } from './rowList';
 
 /**
- * The selected rows of a table. It contains entries, never positions: a row that is deleted or hidden leaves it, and the row that takes
- * its place does not enter it.
+ * The selected rows of a table. It contains entries, never positions: a row that is deleted or hidden leaves it, and
+ * the row that takes its place does not enter it.
  */
 export class RowSelection {
   private selected = new Set<ListEntry>();

@@ -1,4 +1,6 @@
-/** What a tab keeps of its table for a later window. It omits the filter, which can be a secret that the user looks for. */
+/**
+ * What a tab keeps of its table for a later window. It omits the filter, which can be a secret that the user looks for.
+ */
 import { optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { maxDocumentKey } from '../../../core/keyspace/keyPath';
 import { bytesFromKeyText, keyText } from '../../../core/keyspace/keyText';

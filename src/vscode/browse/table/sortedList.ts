@@ -3,7 +3,10 @@ import { firstNotBefore } from '../../../core/base/collections';
 /** A change moves at most twice as many items in memory, and 150,000 items make a few hundred chunks. */
 const chunkLength = 256;
 
-/** A list that stays sorted. Adding and removing an item takes a binary search, and does not move the items of other chunks. */
+/**
+ * A list that stays sorted. Adding and removing an item takes a binary search, and does not move the items of other
+ * chunks.
+ */
 export class SortedList<Item> {
   /** None is empty. */
   private readonly chunks: Item[][] = [];

@@ -44,7 +44,10 @@ export const timeToLiveColumn: ContentColumn = { name: 'TTL', isOptional: true, 
 export const lockColumn: ContentColumn = { name: 'LOCK', isOptional: true };
 export const namespaceColumn: ContentColumn = { name: 'NAMESPACE', isOptional: true };
 
-/** Only short values are shown. After so many bytes of values, one read fetches only the remaining keys and their leases. */
+/**
+ * Only short values are shown. After so many bytes of values, one read fetches only the remaining keys and their
+ * leases.
+ */
 const maxValueBytes = 16 * 1024 * 1024;
 /** Bytes. A key can have a megabyte. */
 const maxShownKey = 1024;

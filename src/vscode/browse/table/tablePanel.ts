@@ -191,7 +191,10 @@ export class TablePanel extends DisposableOwner {
     return entry ? [entry] : [];
   }
 
-  /** Runs a command as the tree does for its rows. Without a row, it does nothing: the command would take the key of the active editor. */
+  /**
+   * Runs a command as the tree does for its rows. Without a row, it does nothing: the command would take the key of the
+   * active editor.
+   */
   private async run(command: CommandId, entries: readonly ListEntry[]): Promise<void> {
     const { connectionId } = this.choice;
     const revision = this.table?.content.source.revision;

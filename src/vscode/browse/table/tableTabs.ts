@@ -46,7 +46,10 @@ export class TableTabs extends DisposableOwner {
     }
   }
 
-  /** Restores a tab of an earlier window. Returns false if its connection no longer exists, or if its saved state is invalid. */
+  /**
+   * Restores a tab of an earlier window. Returns false if its connection no longer exists, or if its saved state is
+   * invalid.
+   */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean {
     const choice = readSavedTable(kept);
     if (!choice || !this.services.connections.find(choice.connectionId)) {

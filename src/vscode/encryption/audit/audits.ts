@@ -80,7 +80,10 @@ export class Audits implements Disposable {
     this.tabs.dispose();
   }
 
-  /** Stops the current audit of the connection and starts a new one, whose progress the tab shows. Does nothing without a request. */
+  /**
+   * Stops the current audit of the connection and starts a new one, whose progress the tab shows. Does nothing without
+   * a request.
+   */
   private start(request: AuditRequest | undefined): void {
     const { services, tabs } = this;
     const configuration = request && services.connections.find(request.connectionId)?.configuration;

@@ -144,8 +144,9 @@ function problemTexts(): Readonly<Record<EnvelopeProblemCode, string>> {
 const maxEntries = 100;
 
 /**
- * Returns the parts of an unencrypted value. For a Secret, they mark where its data is readable; any other value is a single
- * part. The data is found by searching for its stored bytes, so the marked bytes are exactly those that an attacker could read.
+ * Returns the parts of an unencrypted value. For a Secret, they mark where its data is readable; any other value is a
+ * single part. The data is found by searching for its stored bytes, so the marked bytes are exactly those that an
+ * attacker could read.
  */
 export function labelledPlaintext(value: Uint8Array, decoded: DecodedValue): readonly LabelledBytes[] {
   const found = secretEntries(decoded)

@@ -4,8 +4,8 @@ import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import type { Services } from '../../shared/services';
 
 /**
- * Asks for the EncryptionConfiguration to compare with: that of the connection, one found on this machine, any other file, or
- * none. Returns undefined if the user closed the list or the file cannot be used.
+ * Asks for the EncryptionConfiguration to compare with: that of the connection, one found on this machine, any other
+ * file, or none. Returns undefined if the user closed the list or the file cannot be used.
  */
 export async function chooseConfiguration(
   services: Pick<Services, 'connections'>,

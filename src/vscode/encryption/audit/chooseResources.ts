@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { type AuditRequest, auditedReader } from '../../../capabilities/encryption';
 import { equalBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { policyRuleFor } from '../../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
 import { type AuditableResource, findResources, secretsPrefixes } from '../../../core/encryption/audit/storedResources';
@@ -57,11 +58,11 @@ function itemsOf(
 ): readonly (ResourceItem | vscode.QuickPickItem)[] {
   const item = ({ name, prefix, count, registry }: AuditableResource): ResourceItem => ({
     label: shortened(name),
-    description: [
+    description: presentItems([
       numberText(count),
       // Different API servers can have resources of the same name.
-      ...(registryPrefixes.includes(registry) ? [] : [shortened(registry)]),
-    ].join(' · '),
+      !registryPrefixes.includes(registry) && shortened(registry),
+    ]).join(' · '),
     prefixes: [prefix],
   });
   const secrets = resources.filter(isSecrets);
@@ -70,14 +71,14 @@ function itemsOf(
   const isFirst = ({ name, isCustom }: AuditableResource) => name === 'configmaps' && !isCustom;
   const custom = rest.filter(({ isCustom }) => isCustom);
   const builtIn = rest.filter(resource => !resource.isCustom && !isFirst(resource));
-  return [
+  return presentItems([
     { label: 'secrets', description: numberText(count), prefixes: secretsPrefixes(registries) },
     ...rest.filter(isFirst).map(item),
-    ...(custom.length > 0 ? [separator(l10n.t('Custom Resources'))] : []),
+    custom.length > 0 && separator(l10n.t('Custom Resources')),
     ...custom.map(item),
-    ...(builtIn.length > 0 ? [separator(l10n.t('Other Resources'))] : []),
+    builtIn.length > 0 && separator(l10n.t('Other Resources')),
     ...builtIn.map(item),
-  ];
+  ]);
 }
 
 function isSecrets({ name, isCustom }: AuditableResource): boolean {

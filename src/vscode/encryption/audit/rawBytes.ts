@@ -62,7 +62,10 @@ export class RawBytes extends DisposableOwner {
   }
 }
 
-/** Returns the URI of a document. Its tab title is `NAME (raw bytes)` or `NAME @ REVISION (raw bytes)`. The query contains the complete key. */
+/**
+ * Returns the URI of a document. Its tab title is `NAME (raw bytes)` or `NAME @ REVISION (raw bytes)`. The query
+ * contains the complete key.
+ */
 export function rawBytesUri({ connectionId, key, revision }: KeyTarget): vscode.Uri {
   const name = withoutLinks(shortenedKey(key)).split('/').at(-1);
   const title = revision === undefined ? name || '/' : atRevision(name || '/', revision);

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import type { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
@@ -26,8 +27,8 @@ import {
 } from './rawBytesText';
 
 /**
- * Returns the text of a document with raw bytes. If they cannot be read, the text is the error message, because a virtual
- * document cannot report errors in any other way.
+ * Returns the text of a document with raw bytes. If they cannot be read, the text is the error message, because a
+ * virtual document cannot report errors in any other way.
  */
 export async function provideRawBytes(
   { connections, log }: Services,
@@ -78,10 +79,10 @@ function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): 
   const decoded = decodeValue(key, value);
   const runs = labelledPlaintext(value, decoded);
   const isReadable = runs.some(({ tone }) => tone === 'readable');
-  const facts = [
+  const facts = presentItems([
     l10n.t('Not encrypted: anyone who can read etcd, its data directory or a backup can read this'),
-    ...(isReadable ? [l10n.t('The data of the Secret is highlighted below')] : []),
-  ];
+    isReadable && l10n.t('The data of the Secret is highlighted below'),
+  ]);
   return rawBytesText(value, runs, [...head, ...facts]);
 }
 

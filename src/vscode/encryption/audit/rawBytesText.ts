@@ -39,9 +39,9 @@ const digitsStart = indent.length + offsetWidth + 2;
 const textStart = digitsStart + width * 3 + 1;
 
 /**
- * Returns the bytes as offset, hexadecimal digits and printable ASCII, each part below a line that describes it. The bytes are
- * indented, so that each part can be folded and its description stays visible while scrolling. Of a long part, only the beginning
- * and the end are shown.
+ * Returns the bytes as offset, hexadecimal digits and printable ASCII, each part below a line that describes it. The
+ * bytes are indented, so that each part can be folded and its description stays visible while scrolling. Of a long
+ * part, only the beginning and the end are shown.
  * @param head Lines above the bytes.
  */
 export function rawBytesText(value: Uint8Array, runs: readonly LabelledBytes[], head: readonly string[]): RawBytesText {

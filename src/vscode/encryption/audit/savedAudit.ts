@@ -13,7 +13,10 @@ const shape = record({
   registries: optional(record({ found: list(prefix, maxPrefixes), isComplete: flag })),
 });
 
-/** Returns the state that the tab of an audit keeps for the next window: its scope, but neither the configuration nor a result. */
+/**
+ * Returns the state that the tab of an audit keeps for the next window: its scope, but neither the configuration nor a
+ * result.
+ */
 export function savedAudit({ connectionId, prefixes, registries }: AuditRequest): ShapeType<typeof shape> | undefined {
   const kept = { connectionId, prefixes: prefixes.map(pathFromKey), ...(registries && { registries }) };
   return shape(kept) ? kept : undefined;

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { rolloutView, runningServers } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import {
   type CreatedConfiguration,
@@ -61,7 +62,7 @@ export async function createConfiguration(
   services: Pick<Services, 'connections'>,
   connection?: Connection,
 ): Promise<Rollout | undefined> {
-  const draft = await (connection ? firstDraft([connection], connection) : askForDraft(services));
+  const draft = connection ? await firstDraft([connection], connection) : await askForDraft(services);
   // Not the workspace, which is often a Git repository: the file has the encryption key.
   const question = { title: title(), name: 'encryption-config', folder: vscode.Uri.file(homedir()) };
   const path = draft && (await saveKeyFile(question, async () => draft.text));
@@ -166,8 +167,8 @@ async function newDraft(own?: Connection): Promise<Draft | undefined> {
     return undefined;
   }
   const created = createEncryptionConfiguration({ resources, provider });
-  // Throws before a file is written if the API server would reject the configuration, for example for a resource after a wildcard
-  // that covers it.
+  // Throws before a file is written if the API server would reject the configuration, for example for a resource after
+  // a wildcard that covers it.
   parseEncryptionConfiguration(created.text);
   return chooseDraft(created, own);
 }
@@ -214,8 +215,8 @@ async function secondDraft(): Promise<Draft | undefined> {
 }
 
 /**
- * Returns false, and shows the reason, if API servers write with a different key than the first of a file, or cannot read everything with
- * it: a new file with its keys would make objects unreadable.
+ * Returns false, and shows the reason, if API servers write with a different key than the first of a file, or cannot
+ * read everything with it: a new file with its keys would make objects unreadable.
  */
 async function isInUse(
   configuration: EncryptionConfiguration,
@@ -244,7 +245,10 @@ async function isInUse(
   return false;
 }
 
-/** Returns the draft for one or for several API servers. Asks which, unless the cluster shows it. Undefined if the user closed the list. */
+/**
+ * Returns the draft for one or for several API servers. Asks which, unless the cluster shows it. Undefined if the user
+ * closed the list.
+ */
 async function chooseDraft(
   { text, firstText, keyName }: CreatedConfiguration,
   own: Connection | undefined,
@@ -263,11 +267,11 @@ async function askProvider(
 ): Promise<LocalProviderKind | KmsPlugin | undefined> {
   const choices = localProviderKinds.map((provider, index) => {
     const { cipher, keyLengths, isAuthenticated, maxWrites } = localProviders[provider];
-    const facts = [
+    const facts = presentItems([
       l10n.t('{0} with a random {1}-bit key', cipher, numberText(8 * (keyLengths.at(-1) ?? 0))),
       isAuthenticated ? l10n.t('detects modified values') : l10n.t('does not detect modified values'),
-      ...(maxWrites === undefined ? [] : [l10n.t('requires a new key every {0} writes', numberText(maxWrites))]),
-    ];
+      maxWrites !== undefined && l10n.t('requires a new key every {0} writes', numberText(maxWrites)),
+    ]);
     const description = describeProvider(provider, index, current);
     return { label: provider, provider, detail: facts.join('; '), ...(description && { description }) };
   });

@@ -22,7 +22,8 @@ export async function findExistingEncryption(
   connections: readonly Connection[],
   signal: AbortSignal,
 ): Promise<ExistingEncryption> {
-  const [encrypted, unknown]: [string[], string[]] = [[], []];
+  const encrypted: string[] = [];
+  const unknown: string[] = [];
   for (const { configuration, source } of connections) {
     if (source?.kind === 'cluster') {
       try {
@@ -42,8 +43,8 @@ export async function findExistingEncryption(
 }
 
 /**
- * Returns true if the API servers of a store have encrypted objects: reads a sample of every resource, and all Secrets until one
- * is encrypted.
+ * Returns true if the API servers of a store have encrypted objects: reads a sample of every resource, and all Secrets
+ * until one is encrypted.
  * @returns undefined if none was found, but there can be objects that were not checked.
  * @throws any error of the reader.
  */

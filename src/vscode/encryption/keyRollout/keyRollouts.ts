@@ -10,6 +10,7 @@ import {
   rolloutView,
 } from '../../../capabilities/encryption';
 import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { allKeyNames } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
@@ -72,7 +73,9 @@ export class KeyRollouts extends DisposableOwner {
     );
   }
 
-  /** Shows the rollout of a connection. If there is none, asks for a new key, or for the file that is being rolled out. */
+  /**
+   * Shows the rollout of a connection. If there is none, asks for a new key, or for the file that is being rolled out.
+   */
   async rotate(target: unknown): Promise<void> {
     const connection = await chooseCluster(this.services, target, title());
     if (!connection) {
@@ -241,8 +244,8 @@ export class KeyRollouts extends DisposableOwner {
   }
 
   /**
-   * Returns the content of the next file, or undefined if it would do harm: the cluster and the file can have changed while the user was
-   * asked.
+   * Returns the content of the next file, or undefined if it would do harm: the cluster and the file can have changed
+   * while the user was asked.
    */
   private async nextFile(connectionId: string, run: RolloutRun): Promise<string | undefined> {
     const { facts, rollout } = run;
@@ -310,19 +313,16 @@ function questionFor(facts: RolloutFacts): Parameters<typeof confirmDanger>[0] {
       confirmLabel: l10n.t('Create Next File'),
     };
   }
-  const sentences = [
-    ...(isWrittenByAll(facts)
-      ? []
-      : [
-          l10n.t(
-            'Not every API server has been checked. One that still uses an earlier key would write objects that the others cannot read.',
-          ),
-        ]),
+  const sentences = presentItems([
+    !isWrittenByAll(facts) &&
+      l10n.t(
+        'Not every API server has been checked. One that still uses an earlier key would write objects that the others cannot read.',
+      ),
     l10n.t(
       'API servers with the new file can read only what is encrypted with the key {key}. Keep {file} for backups that need the earlier keys.',
       { key: file.keyName, file: basename(file.path) },
     ),
-  ];
+  ]);
   return {
     message: l10n.t('Create a file without the earlier keys?'),
     detail: sentences.join(' '),

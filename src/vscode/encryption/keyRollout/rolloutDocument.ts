@@ -7,8 +7,8 @@ import { documentName } from '../../shared/dialogs/inertText';
 const previewEditor = 'vscode.markdown.preview.editor';
 
 /**
- * Shows the rollout steps beside the current editor. The URI of the document contains its text, so that a tab that stays open can
- * show it in a later window. It contains no key.
+ * Shows the rollout steps beside the current editor. The URI of the document contains its text, so that a tab that
+ * stays open can show it in a later window. It contains no key.
  */
 export async function showRollout(keyName: string, markdown: string): Promise<void> {
   const uri = vscode.Uri.from({

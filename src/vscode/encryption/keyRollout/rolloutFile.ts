@@ -12,8 +12,8 @@ import type { Rollout } from './rolloutMemory';
 
 /**
  * Reads the file of a rollout. The configuration contains keys: use it and drop it.
- * @throws EtcdscopeError `encryption.keyMissing` if the file does not have the new key, `encryption.badKeyName` if it has two of this
- * name, and as `readHashedConfiguration`.
+ * @throws EtcdscopeError `encryption.keyMissing` if the file does not have the new key, `encryption.badKeyName` if it
+ * has two of this name, and as `readHashedConfiguration`.
  */
 export async function readRolloutFile({
   path,

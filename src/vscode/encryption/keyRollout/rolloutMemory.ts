@@ -11,7 +11,10 @@ export interface Rollout {
   readonly keyName: string;
   /** The file of the stage before. */
   readonly previous?: string | undefined;
-  /** The addresses of all API servers that were running since the rollout began: one that is down comes back with its old file. */
+  /**
+   * The addresses of all API servers that were running since the rollout began: one that is down comes back with its
+   * old file.
+   */
   readonly servers?: readonly string[] | undefined;
   /** Those among them that have proven that they encrypt with the new key, as in the name of their Secret. */
   readonly checked?: readonly string[] | undefined;

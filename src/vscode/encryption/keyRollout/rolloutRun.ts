@@ -52,7 +52,10 @@ export class RolloutRun {
     /** Changes when there is more to remember for the next window. */
     public rollout: Rollout,
     private readonly onChange: () => void,
-    /** Called if the file differs from the one that was read. A new run is necessary, because objects can have become unreadable. */
+    /**
+     * Called if the file differs from the one that was read. A new run is necessary, because objects can have become
+     * unreadable.
+     */
     private readonly onFileChange: () => void,
     /** See `KeyUseReport`. From the run of the previous file, which has just ended. */
     private readonly cleanSince?: bigint,
@@ -115,8 +118,8 @@ export class RolloutRun {
   }
 
   /**
-   * Returns how many objects an API server could not read with a different file. Decrypts all of them, except those of a plugin that does
-   * not respond.
+   * Returns how many objects an API server could not read with a different file. Decrypts all of them, except those of
+   * a plugin that does not respond.
    * @throws EtcdscopeError the errors of reading; `cancelled`.
    */
   async unreadableWith(text: string, signal: AbortSignal): Promise<number> {
@@ -211,7 +214,10 @@ export class RolloutRun {
     }
   }
 
-  /** Remembers which API servers use the new key. After a write without it from an unknown one, all have to prove it again. */
+  /**
+   * Remembers which API servers use the new key. After a write without it from an unknown one, all have to prove it
+   * again.
+   */
   private noteChecks(): void {
     const { earlierWrite, servers = [] } = this.report?.() ?? {};
     const { revision = 0n } = earlierWrite ?? {};

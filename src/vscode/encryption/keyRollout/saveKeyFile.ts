@@ -14,8 +14,8 @@ export interface KeyFileQuestion {
 }
 
 /**
- * Asks for a file name until it is one that does not exist, and writes the file, which only its owner can read. Returns undefined if
- * the user closes the dialog or the file cannot be written.
+ * Asks for a file name until it is one that does not exist, and writes the file, which only its owner can read. Returns
+ * undefined if the user closes the dialog or the file cannot be written.
  * @param makeText called after the user has chosen the name. Nothing is written if it returns undefined.
  */
 export async function saveKeyFile(

@@ -3,8 +3,8 @@ import { replacePrivateFile } from '../../../core/base/partialFiles';
 import { createPrivateFile } from '../../../core/base/regularFile';
 
 /**
- * Creates a file that only its owner can read from the moment it exists. An existing file is not changed: it may contain the only
- * copy of keys that are in use.
+ * Creates a file that only its owner can read from the moment it exists. An existing file is not changed: it may
+ * contain the only copy of keys that are in use.
  * @returns True if the file was written, false if a file with this name exists.
  * @throws The error of Node.js if the file cannot be written.
  */

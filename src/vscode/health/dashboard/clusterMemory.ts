@@ -33,8 +33,8 @@ export class KnownMembers {
   }
 
   /**
-   * Updates the members, and forgets those that were removed from the cluster. Facts without any member are ignored, because they
-   * do not show that.
+   * Updates the members, and forgets those that were removed from the cluster. Facts without any member are ignored,
+   * because they do not show that.
    */
   learn(facts: ClusterFacts, generation: number | undefined): void {
     const { members, takenAt } = facts;
@@ -80,8 +80,8 @@ export class MeasuresMemory {
   private readonly measures = new LRUCache<string, Measures>({ max: maxMembers });
 
   /**
-   * Returns the facts of a member. After a brief check, they are completed with earlier results, unless the member is no longer
-   * reachable.
+   * Returns the facts of a member. After a brief check, they are completed with earlier results, unless the member is
+   * no longer reachable.
    */
   completed(member: MemberFacts, isBrief: boolean): MemberFacts {
     const key = memberKey(member);

@@ -11,7 +11,10 @@ import { ClusterMemory, GapMemory, type KnownMembers, MeasuresMemory } from './c
 import type { Sampler } from './memberSampler';
 
 export interface ClusterWatchOptions {
-  /** Checks all members, and calls `onMember` for each as soon as it has answered. A brief check omits what takes the most time. */
+  /**
+   * Checks all members, and calls `onMember` for each as soon as it has answered. A brief check omits what takes the
+   * most time.
+   */
   readonly collect: (sample: Sample) => Promise<ClusterFacts>;
   readonly intervalMilliseconds: () => number;
   /** Returns the generation of the connection, see `Connection.generation`. */
@@ -32,7 +35,10 @@ export type WatchState =
   /** The last known facts, if any, are outdated. */
   | { readonly phase: 'failed'; readonly error: unknown };
 
-/** The lines of the charts are interrupted if two samples are further apart than this number of intervals and of milliseconds. */
+/**
+ * The lines of the charts are interrupted if two samples are further apart than this number of intervals and of
+ * milliseconds.
+ */
 const maxIntervalsApart = 3;
 const minGap = 10_000;
 

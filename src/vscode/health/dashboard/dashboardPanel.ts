@@ -34,8 +34,8 @@ import type { ClusterMemory } from './clusterMemory';
 import { ClusterWatch, type Sample } from './clusterWatch';
 
 /**
- * The deadline for checking the members, in milliseconds. With the default interval, a member that hangs is shown within
- * four seconds.
+ * The deadline for checking the members, in milliseconds. With the default interval, a member that hangs is shown
+ * within four seconds.
  */
 const deadlineMilliseconds = 2000;
 
@@ -138,8 +138,8 @@ export class DashboardPanel implements Disposable {
   }
 
   /**
-   * Returns the store of the connection. Connects when a tab is opened and when the user refreshes it. A connection that the user
-   * has disconnected stays disconnected.
+   * Returns the store of the connection. Connects when a tab is opened and when the user refreshes it. A connection
+   * that the user has disconnected stays disconnected.
    */
   private async store(): Promise<EtcdReader> {
     const { connections } = this.services;

@@ -64,8 +64,8 @@ export class Dashboards extends DisposableOwner {
   }
 
   /**
-   * Returns the data of a connection. It starts empty if the endpoints or hosts have changed, because they can belong to a different
-   * cluster.
+   * Returns the data of a connection. It starts empty if the endpoints or hosts have changed, because they can belong
+   * to a different cluster.
    */
   private memoryOf(connectionId: string): ClusterMemory {
     const connection = this.services.connections.find(connectionId);

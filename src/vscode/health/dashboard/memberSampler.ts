@@ -6,16 +6,16 @@ import type { Histogram, MemberMetrics } from '../../../core/health/metrics/memb
 import { maxMembers, type SampleValues, type SampleView } from '../../../report/membersView';
 
 /**
- * Milliseconds over which latencies and rates are measured. The time between two readings is too short for a 99th percentile: an
- * idle member rarely flushes its log.
+ * Milliseconds over which latencies and rates are measured. The time between two readings is too short for a 99th
+ * percentile: an idle member rarely flushes its log.
  */
 const windowMilliseconds = 60_000;
 /** The maximum number of readings, however short the interval is. */
 const maxReadings = 64;
 
 /**
- * Converts successive answers of one member into the figures of a sample: counters into rates, histograms into percentiles of the
- * last minute.
+ * Converts successive answers of one member into the figures of a sample: counters into rates, histograms into
+ * percentiles of the last minute.
  */
 export class MemberSampler {
   private readonly readings: MemberMetrics[] = [];
@@ -26,8 +26,8 @@ export class MemberSampler {
   private observed = 0;
 
   /**
-   * The number of elections since the first answer. The member's counter includes every election while its process runs; its
-   * answers also show elections while it was down.
+   * The number of elections since the first answer. The member's counter includes every election while its process
+   * runs; its answers also show elections while it was down.
    */
   get leaderChanges(): number {
     return Math.max(this.counted, this.observed);
@@ -57,8 +57,8 @@ export class MemberSampler {
   }
 
   /**
-   * Stores a reading and returns the one to compare it with: the oldest of the last minute from the same process. Several samples
-   * can have the same reading.
+   * Stores a reading and returns the one to compare it with: the oldest of the last minute from the same process.
+   * Several samples can have the same reading.
    */
   private keep(reading: MemberMetrics): MemberMetrics | undefined {
     const last = this.readings.at(-1);
@@ -146,7 +146,9 @@ function between(later: Histogram | undefined, earlier: Histogram | undefined): 
   return later && earlier && difference(later, earlier);
 }
 
-/** Returns a percentile in milliseconds. Of several histograms it is the highest, because the slowest peer matters most. */
+/**
+ * Returns a percentile in milliseconds. Of several histograms it is the highest, because the slowest peer matters most.
+ */
 function worst(histograms: readonly (Histogram | undefined)[], share: number): number | null {
   const seconds = histograms.flatMap(histogram => (histogram && quantile(histogram, share)) ?? []);
   return seconds.length === 0 ? null : Math.max(...seconds) * 1000;

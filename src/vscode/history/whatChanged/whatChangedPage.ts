@@ -345,7 +345,8 @@ async function openWrite(
     const target = { connectionId: id, key };
     return exists ? uriFromKey(target, { revision: at }) : missingUri(target);
   };
-  const [before, after] = from === undefined ? [revision - 1n, revision] : [timeline.since, timeline.until];
+  const before = from === undefined ? revision - 1n : timeline.since;
+  const after = from === undefined ? revision : timeline.until;
   const left = await side(from ?? connectionId, before, action !== 'created');
   const right = await side(connectionId, after, action !== 'deleted');
   if (action === 'created' && from === undefined) {

@@ -10,7 +10,10 @@ import type { Services } from '../../shared/services';
 
 type Span = Pick<TimelineInput, 'from' | 'since' | 'until'>;
 
-/** Asks for the span of a timeline. Returns undefined if the user closes a question. In the result, `from` is the id of a connection. */
+/**
+ * Asks for the span of a timeline. Returns undefined if the user closes a question. In the result, `from` is the id of
+ * a connection.
+ */
 export async function askSpan({ connections }: Services, connection: Connection): Promise<Span | undefined> {
   const title = l10n.t("History of '{0}'", shortened(connection.configuration.name));
   const recent = [

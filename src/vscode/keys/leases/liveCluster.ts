@@ -10,7 +10,10 @@ export interface KeyChoice extends vscode.QuickPickItem {
   readonly key?: Uint8Array;
 }
 
-/** Returns the cluster that a command is about: snapshots have no leases that expire. Undefined if the user closes the list. */
+/**
+ * Returns the cluster that a command is about: snapshots have no leases that expire. Undefined if the user closes the
+ * list.
+ */
 export async function chooseLiveCluster(
   services: Services,
   target: unknown,

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { planRevocation } from '../../../capabilities/keys';
+import { presentItems } from '../../../core/base/collections';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { shortenedKey } from '../../../report/keyInput';
@@ -73,7 +74,7 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
   const { length: count } = lease.keys;
   const keys = lease.keys.slice(0, maxListed).map((key): KeyChoice => ({ label: shortenedKey(key), key }));
   const title = l10n.t('Lease {0}', leaseText(lease.id));
-  const chosen = await showQuickPick([...keys, ...(store.isReadOnly ? [] : [revoke])], {
+  const chosen = await showQuickPick(presentItems([...keys, !store.isReadOnly && revoke]), {
     title,
     placeHolder:
       count > maxListed

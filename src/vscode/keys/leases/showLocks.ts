@@ -11,6 +11,7 @@ import {
   readClients,
   readLocks,
 } from '../../../capabilities/keys';
+import { presentItems } from '../../../core/base/collections';
 import { leaseText } from '../../../core/base/keyValue';
 import { quoted, shortenedKey } from '../../../report/keyInput';
 import { durationText, firstTexts, numberText, shortened } from '../../../report/messageText';
@@ -25,7 +26,9 @@ import { chooseLiveCluster, type KeyChoice, type LiveCluster } from './liveClust
 /** The maximum number of other keys of a lease to name. */
 const maxNamed = 3;
 
-/** Lists the locks and elections of a cluster or a directory that the user can read: who holds them, and how many wait. */
+/**
+ * Lists the locks and elections of a cluster or a directory that the user can read: who holds them, and how many wait.
+ */
 export async function showLocks(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Locks and Elections');
   const cluster = await chooseLiveCluster(services, target, title);
@@ -63,13 +66,11 @@ function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem 
     label: shortenedKey(lock.name),
     iconPath: new vscode.ThemeIcon(isElection ? 'star' : 'lock'),
     description: waiting === 0 ? l10n.t('nobody waits') : l10n.t('{0} waiting', numberText(waiting)),
-    detail: [
+    detail: presentItems([
       ...holderTexts(holder),
       l10n.t('since revision {0}', numberText(keyValue.createRevision)),
-      ...(lease
-        ? [l10n.t('expires in {0} unless its client keeps it alive', durationText(lease.remaining * 1000))]
-        : []),
-    ].join(' · '),
+      lease && l10n.t('expires in {0} unless its client keeps it alive', durationText(lease.remaining * 1000)),
+    ]).join(' · '),
   };
 }
 
@@ -105,7 +106,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     label: isElection ? l10n.t('End Its Leadership…') : l10n.t('Release the Lock…'),
     iconPath: new vscode.ThemeIcon('unlock'),
   };
-  const chosen = await showQuickPick([...items, ...(cluster.store.isReadOnly ? [] : [release])], {
+  const chosen = await showQuickPick(presentItems([...items, !cluster.store.isReadOnly && release]), {
     title: shortenedKey(lock.name),
     placeHolder: l10n.t('Choose a client to open its key'),
     matchOnDetail: true,

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { type ChangeFacts, changeLabel } from '../../../capabilities/maintenance';
+import { presentItems } from '../../../core/base/collections';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { MemberChange } from '../../../core/operations';
 import { nameText } from '../../../report/messageText';
@@ -129,10 +130,10 @@ async function chooseMember(
     .toSorted((a, b) => Number(a.endpoint !== undefined) - Number(b.endpoint !== undefined))
     .map(member => ({
       label: nameText(member.name || member.peerUrls[0] || member.id.toString(16)),
-      description: [
+      description: presentItems([
         stateOf(member, leader),
-        ...(membersWithoutNode.includes(member.id) ? [l10n.t('no Kubernetes node of this name')] : []),
-      ].join(' · '),
+        membersWithoutNode.includes(member.id) && l10n.t('no Kubernetes node of this name'),
+      ]).join(' · '),
       detail: `${member.id.toString(16)} · ${member.peerUrls.map(nameText).join(', ')}`,
       member,
     }));

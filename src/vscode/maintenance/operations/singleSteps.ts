@@ -10,6 +10,7 @@ import {
   type PlanProgress,
   possibleLeaders,
 } from '../../../capabilities/maintenance';
+import { presentItems } from '../../../core/base/collections';
 import type { EtcdReader } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
@@ -126,12 +127,12 @@ function memberItem(member: MemberFacts, { leader }: ClusterFacts) {
   const { size, inUse } = spaceOf(member);
   return {
     label: nameText(member.name || member.id.toString(16)),
-    description: [
-      ...(member.id === leader ? [l10n.t('leader')] : []),
-      ...(size === undefined || inUse === undefined
-        ? []
-        : [l10n.t('{0}, {1} in use', bytesText(size), bytesText(inUse))]),
-    ].join(' · '),
+    description: presentItems([
+      member.id === leader && l10n.t('leader'),
+      size === undefined || inUse === undefined
+        ? undefined
+        : l10n.t('{0}, {1} in use', bytesText(size), bytesText(inUse)),
+    ]).join(' · '),
     input: asInput(member),
   };
 }

@@ -16,7 +16,10 @@ import { delimiterOf } from '../../shared/settings';
 import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { nameOf } from './openDifference';
 
-/** Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses a prompt. */
+/**
+ * Asks for everything that a comparison needs beyond the row it was called on. Returns undefined if the user dismisses
+ * a prompt.
+ */
 export async function askComparison(connections: Connections, target: unknown): Promise<ComparisonRequest | undefined> {
   const own = isConnectionTarget(target)
     ? connections.find(target.connectionId)
@@ -31,7 +34,8 @@ export async function askComparison(connections: Connections, target: unknown): 
     return undefined;
   }
   const { left, right, ownSide } = sides;
-  const [leftPrefix, prefix] = ownSide === 'left' ? [ownPrefix, otherPrefix] : [otherPrefix, ownPrefix];
+  const leftPrefix = ownSide === 'left' ? ownPrefix : otherPrefix;
+  const prefix = ownSide === 'left' ? otherPrefix : ownPrefix;
   return { left, right, prefix, ...(!equalBytes(leftPrefix, prefix) && { leftPrefix }) };
 }
 
@@ -46,8 +50,9 @@ interface Sides extends Pick<ComparisonRequest, 'left' | 'right'> {
 }
 
 /**
- * Asks for the other side. Each connection is compared at the revision that its tree shows, unless the user enters a different
- * one. The older state is on the left: a snapshot, an earlier revision, or else the row that the command was called on.
+ * Asks for the other side. Each connection is compared at the revision that its tree shows, unless the user enters a
+ * different one. The older state is on the left: a snapshot, an earlier revision, or else the row that the command was
+ * called on.
  */
 async function askSides(connections: Connections, own: Connection): Promise<Sides | undefined> {
   const title = l10n.t("Compare '{0}' With", shortened(own.configuration.name));
@@ -142,7 +147,8 @@ async function askOtherPrefix(
   if (prefix.length === 0 && !isSameState) {
     return prefix;
   }
-  const [own, other] = ownSide === 'left' ? [left, right] : [right, left];
+  const own = ownSide === 'left' ? left : right;
+  const other = ownSide === 'left' ? right : left;
   const configuration = connections.find(own.connectionId)?.configuration;
   const delimiters = delimitersFrom(configuration ? delimiterOf(configuration) : '/');
   const complete = (typed: Uint8Array) => endingLike(typed, prefix, delimiters);

@@ -5,7 +5,10 @@ import { shortened } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { entryOfKey, setMessageType } from '../../shared/values/messageTypes';
 
-/** Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a hex dump. */
+/**
+ * Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a
+ * hex dump.
+ */
 export async function offerMessageType(
   keys: readonly [Uint8Array, Uint8Array],
   etcdPrefixes: EtcdPrefixes,

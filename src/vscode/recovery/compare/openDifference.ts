@@ -24,8 +24,8 @@ export interface OpenedDifference {
 }
 
 /**
- * Opens a VS Code diff of the decoded values. Each side is shown at the revision at which it was compared. If that revision has
- * been compacted, the current value is shown instead.
+ * Opens a VS Code diff of the decoded values. Each side is shown at the revision at which it was compared. If that
+ * revision has been compacted, the current value is shown instead.
  * @throws EtcdscopeError `revision.compacted` if the comparison requested that revision explicitly.
  */
 export async function openDifference(
@@ -129,7 +129,9 @@ function asBytes(side: SideDocument): SideDocument {
   return { ...side, uri: side.uri.with({ query }) };
 }
 
-/** Returns the name of a side for titles, such as "kubernetes-a @ 1,460", or "kubernetes-a, current" without a revision. */
+/**
+ * Returns the name of a side for titles, such as "kubernetes-a @ 1,460", or "kubernetes-a, current" without a revision.
+ */
 function sideText(connections: Pick<Connections, 'find'>, connectionId: string, revision: bigint | undefined): string {
   const name = nameOf(connections, connectionId);
   return revision === undefined

@@ -63,8 +63,9 @@ interface Restoration {
 }
 
 /**
- * Returns how to restore the selected rows of a snapshot, or of an earlier revision: from there to a cluster that the user chooses. For
- * the key of a namespace, that is everything in the namespace. Returns undefined if the user dismisses a prompt.
+ * Returns how to restore the selected rows of a snapshot, or of an earlier revision: from there to a cluster that the
+ * user chooses. For the key of a namespace, that is everything in the namespace. Returns undefined if the user
+ * dismisses a prompt.
  */
 async function askRestoration(services: Services, given: unknown, selected: unknown): Promise<Restoration | undefined> {
   const { connections, selection } = services;
@@ -109,7 +110,8 @@ async function askRestoration(services: Services, given: unknown, selected: unkn
 /** Returns the prefix that all rows share, so that nothing else is compared. */
 function commonPrefix(rows: readonly KeysRow[]): Uint8Array {
   const spans = unitedSpans(rows.map(rangeOfRow));
-  const [first, last] = [spans[0], spans.at(-1)];
+  const first = spans[0];
+  const last = spans.at(-1);
   return first && last
     ? first.key.subarray(0, sharedPrefixLength({ first: first.key, rangeEnd: last.rangeEnd }))
     : emptyBytes;

@@ -11,6 +11,7 @@ import {
   restoredObjects,
   settlingTime,
 } from '../../../capabilities/recovery';
+import { presentItems } from '../../../core/base/collections';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
@@ -41,8 +42,9 @@ export interface FollowOptions {
 }
 
 /**
- * Checks restored keys in the background, and reports whether Kubernetes keeps them. Ends without a verdict when the connection is closed, and
- * when the restoration is undone. Does nothing for keys that are no objects of an API server. Never rejects.
+ * Checks restored keys in the background, and reports whether Kubernetes keeps them. Ends without a verdict when the
+ * connection is closed, and when the restoration is undone. Does nothing for keys that are no objects of an API server.
+ * Never rejects.
  * @param write as it was announced, so that its undoing is noticed.
  */
 export async function followRestoration(
@@ -128,13 +130,15 @@ async function report(services: Services, followed: FollowedKeys, check: Restora
   if (text === '') {
     return;
   }
-  const [show, again] = [l10n.t('Show Keys'), l10n.t('Check Again')];
-  const buttons = [...(findings.length > 0 ? [show] : []), ...(reason ? [again] : [])];
+  const show = l10n.t('Show Keys');
+  const again = l10n.t('Check Again');
+  const buttons = presentItems([findings.length > 0 && show, reason && again]);
   // The user can have restored something else in the meantime.
   const examples = check.kept.slice(0, 1).map(key => l10n.t('This is about the restore of {0}.', quoted(key)));
-  const answer = await (level === 'good'
-    ? showInformationMessage([text, ...examples].join(' '), ...buttons)
-    : showWarningMessage(text, ...buttons));
+  const answer =
+    level === 'good'
+      ? await showInformationMessage([text, ...examples].join(' '), ...buttons)
+      : await showWarningMessage(text, ...buttons);
   if (answer === show) {
     const lines = [text, ...detailLines(check)];
     await showPreview(lines.join('\n'), l10n.t('Restored Keys'));

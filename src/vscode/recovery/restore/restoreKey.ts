@@ -24,10 +24,12 @@ import { followRestoration } from './restoreCheck';
 import { restoreKeys } from './restoreKeys';
 
 /**
- * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The transaction expects
- * the value that was shown, so that a change in the meantime is not overwritten. Returns true if the key was written.
+ * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The
+ * transaction expects the value that was shown, so that a change in the meantime is not overwritten. Returns true if
+ * the key was written.
  * @param viewColumn For the diff, if it must not cover the page that asks.
- * @throws EtcdscopeError `store.readOnly` before the user is asked; `key.notFound` if the left side does not have the key.
+ * @throws EtcdscopeError `store.readOnly` before the user is asked; `key.notFound` if the left side does not have the
+ * key.
  */
 export async function restoreKey(
   services: Services,
@@ -77,7 +79,8 @@ async function showAndRestore(
     if (!change.apply) {
       services.keyChanges.fire(target);
     }
-    // Open the diff first, so that the user sees it behind the confirmation: what the restoration changes, not how the sides differ.
+    // Open the diff first, so that the user sees it behind the confirmation: what the restoration changes, not how the
+    // sides differ.
     const shown = {
       ...differenceOf(current, former.keyValue),
       leftRevision: now,
@@ -89,11 +92,13 @@ async function showAndRestore(
       !request.held &&
       (await openDifference(services, restoration, shown, { preserveFocus: true, viewColumn }));
     const afterWrite = async () => {
-      await (opened && closeDifference(opened));
+      if (opened) {
+        await closeDifference(opened);
+      }
       // The diff has replaced the editor from which the key was restored, if that was a preview.
-      await (!request.held &&
-        !viewColumn &&
-        vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true }));
+      if (!request.held && !viewColumn) {
+        await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
+      }
     };
     const outcome = await confirmAndApply(services, cluster, change, { afterWrite });
     if (outcome?.write) {

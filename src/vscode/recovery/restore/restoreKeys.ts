@@ -19,7 +19,8 @@ import { followRestoration } from './restoreCheck';
 
 /**
  * Restores many keys from the left side to the right side, after one question.
- * @param generation That of the right side when it was compared. Its revisions say nothing about a different cluster at the same address.
+ * @param generation That of the right side when it was compared. Its revisions say nothing about a different cluster at
+ * the same address.
  */
 export async function restoreKeys(
   services: Services,

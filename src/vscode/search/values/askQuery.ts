@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import { keysText } from '../../../report/messageText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
@@ -24,8 +25,8 @@ interface QueryOptions {
 }
 
 /**
- * Asks what to search for. Lists what the typed text can mean: a text, a regular expression, or a condition for a field. Returns undefined if
- * the user closes the list.
+ * Asks what to search for. Lists what the typed text can mean: a text, a regular expression, or a condition for a
+ * field. Returns undefined if the user closes the list.
  */
 export async function askQuery(
   title: string,
@@ -84,12 +85,11 @@ function meaningsOf(text: string, field: ValueQuery | undefined): readonly Query
     alwaysShow: true,
     query,
   });
-  return [
-    ...(field ? [item(l10n.t('Search the Field'), 'symbol-field', field)] : []),
+  return presentItems([
+    field && item(l10n.t('Search the Field'), 'symbol-field', field),
     item(l10n.t('Search the Text'), 'search', { kind: 'text', text }),
-    ...(text === text.toLowerCase()
-      ? []
-      : [item(l10n.t('Search the Text, Match Case'), 'case-sensitive', { kind: 'text', text, isCaseSensitive: true })]),
+    text !== text.toLowerCase() &&
+      item(l10n.t('Search the Text, Match Case'), 'case-sensitive', { kind: 'text', text, isCaseSensitive: true }),
     item(l10n.t('Search the Regular Expression'), 'regex', { kind: 'regularExpression', text }),
-  ];
+  ]);
 }

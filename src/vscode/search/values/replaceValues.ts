@@ -27,9 +27,9 @@ import { isAllSaved } from '../../shared/writes/unsavedKey';
 import type { ValueSearch } from './valueSearch';
 
 /**
- * Replaces what a search has found, also the keys that it does not list because there are too many. The user reviews all changes first. After
- * one question, the values are written, except those that a different client has changed in the meantime. Returns true if anything may have been
- * written.
+ * Replaces what a search has found, also the keys that it does not list because there are too many. The user reviews
+ * all changes first. After one question, the values are written, except those that a different client has changed in
+ * the meantime. Returns true if anything may have been written.
  */
 export async function replaceValues(services: Services, search: ValueSearch): Promise<boolean> {
   const { connections } = services;

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { allSearched, fieldHint, unsearchedSentences } from '../../../capabilities/search';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { visible } from '../../../core/base/visible';
@@ -73,8 +74,8 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
     const isRunning = search?.state.kind === 'running';
     void setContext(contextKeys.isSearching, isRunning);
     void setContext(contextKeys.canReplace, !isRunning && search?.request.query.kind !== 'field');
-    // After each refresh, VS Code focuses a tree that had the focus a moment ago, also if a result has just opened (`doRefresh` of its
-    // `TreeView`, 1.139). So progress alone refreshes nothing.
+    // After each refresh, VS Code focuses a tree that had the focus a moment ago, also if a result has just opened
+    // (`doRefresh` of its `TreeView`, 1.139). So progress alone refreshes nothing.
     const found = search?.found ?? [];
     if (found.length !== this.drawn.length || found.some((value, index) => value !== this.drawn[index])) {
       this.drawn = [...found];
@@ -114,15 +115,14 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   private titleOf(search: ValueSearch): string {
     const { connectionId, prefix, text } = search.request;
     const name = this.connections.find(connectionId)?.configuration.name ?? connectionId;
-    return [
-      ...(search.isPartial ||
-      (search.state.kind !== 'running' && isPartlyReadable(this.connections.find(connectionId)?.source, prefix))
-        ? [l10n.t('partial')]
-        : []),
+    return presentItems([
+      (search.isPartial ||
+        (search.state.kind !== 'running' && isPartlyReadable(this.connections.find(connectionId)?.source, prefix))) &&
+        l10n.t('partial'),
       shortened(text),
       shortened(name),
-      ...(prefix.length > 0 ? [shortenedKey(prefix)] : []),
-    ].join(' · ');
+      prefix.length > 0 && shortenedKey(prefix),
+    ]).join(' · ');
   }
 
   private messageOf(search: ValueSearch): string {

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import { storesKubernetes } from '../../../capabilities/knownRegistries';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { searchValues } from '../../../core/inspection/search/searchValues';
 import { countKeys } from '../../../core/keyspace/countKeys';
@@ -49,7 +50,9 @@ export class ValueSearches implements Disposable {
     const { id: connectionId, name } = connection.configuration;
     const given = isConnectionTarget(target) ? target : this.services.selection.targets()[0];
     const prefix = isPrefixTarget(given) && given.connectionId === connectionId ? given.prefix : emptyBytes;
-    const where = [name, ...(prefix.length > 0 ? [keyText(prefix)] : [])].map(shortened).join(' · ');
+    const where = presentItems([name, prefix.length > 0 && keyText(prefix)])
+      .map(shortened)
+      .join(' · ');
     const reader = async () => (await shownSource(this.services.connections, connectionId)).reader;
     const asked = await askQuery(`${title}: ${where}`, {
       before: this.current?.request.text ?? '',
@@ -68,7 +71,10 @@ export class ValueSearches implements Disposable {
     }
   }
 
-  /** Removes the keys of rows from the results, so that they are not replaced. The key binding passes no row: then those with the focus. */
+  /**
+   * Removes the keys of rows from the results, so that they are not replaced. The key binding passes no row: then those
+   * with the focus.
+   */
   async dismissResult(row: unknown, selected: unknown): Promise<void> {
     const rows = isKeyTarget(row) ? rowsOf(row, selected).filter(isKeyTarget) : await focusedRows(this.view.tree);
     const [first] = rows;

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readKeyFile } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { presentItems } from '../../../core/base/collections';
 import { isConfigurationError } from '../../../core/encryption/configuration/configurationError';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
@@ -41,13 +42,13 @@ export async function askConfigurationFile(question: ConfigurationQuestion): Pro
     answer: { file },
   });
   const none = { label: l10n.t('Without a Configuration'), iconPath: new vscode.ThemeIcon('circle-slash') };
-  const choices: Choice[] = [
+  const choices: Choice[] = presentItems([
     // The previous choice comes first, so that Enter selects it.
     ...named.map(choiceOf),
-    ...(without ? [{ ...none, ...without, answer: {} }] : []),
+    without && { ...none, ...without, answer: {} },
     ...files.map(choiceOf),
     { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), answer: 'dialog' },
-  ];
+  ]);
   const [only] = choices;
   const choice =
     choices.length === 1 ? only : await showQuickPick(choices, { title, placeHolder, ignoreFocusOut: true });

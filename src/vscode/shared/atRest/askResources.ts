@@ -11,8 +11,8 @@ interface ResourceQuestion {
 }
 
 /**
- * Asks for resources, named as in an EncryptionConfiguration: `secrets`, `*.apps`, `*.*`. Returns undefined if the user closes a
- * dialog.
+ * Asks for resources, named as in an EncryptionConfiguration: `secrets`, `*.apps`, `*.*`. Returns undefined if the user
+ * closes a dialog.
  */
 export async function askResources({
   title,

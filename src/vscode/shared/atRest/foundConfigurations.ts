@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
+import { presentItems } from '../../../core/base/collections';
 import { readTextFile } from '../../../core/base/textFile';
 import { type JsonValue, listAt, textAt } from '../../../core/kubernetes/json';
 
@@ -37,10 +38,10 @@ const maxManifestBytes = 256 * 1024;
  */
 export async function findConfigurations(root = '/'): Promise<readonly FoundConfiguration[]> {
   const named = await fileNamedByManifest(root);
-  const candidates: FoundConfiguration[] = [
-    ...(named === undefined ? [] : [{ file: named, source: 'manifest' as const }]),
+  const candidates: FoundConfiguration[] = presentItems([
+    named !== undefined && { file: named, source: 'manifest' as const },
     ...usualFiles.map(file => ({ file: join(root, file), source: 'folder' as const })),
-  ];
+  ]);
   const found: FoundConfiguration[] = [];
   for (const candidate of candidates) {
     if (!found.some(({ file }) => file === candidate.file) && (await isFile(candidate.file))) {

@@ -15,6 +15,7 @@ import {
   type SavedSubject,
   withResult,
 } from '../../../capabilities/health/overview/savedResults';
+import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { commands } from '../../../manifest/commands';
@@ -55,8 +56,8 @@ const ageInterval = 60_000;
 const memoryKey = 'keptResults';
 
 /**
- * What checks have found out about the clusters, and one status bar entry for all of them, which names the one that needs somebody
- * first. It never connects.
+ * What checks have found out about the clusters, and one status bar entry for all of them, which names the one that
+ * needs somebody first. It never connects.
  */
 export class ClusterStatus extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<void>());
@@ -160,13 +161,11 @@ export class ClusterStatus extends DisposableOwner {
     const shown = verdicts.filter(each => each === worst || each.problems.length > 0);
     const checkedAt = Math.max(...shown.map(each => each.checkedAt));
     const isOld = !isAboutAvailability(first) && Date.now() - checkedAt > 2 * ageInterval;
-    const text = [
+    const text = presentItems([
       `${shortened(name)}: ${summary}`,
-      ...((urgency === 'closed' || isOld) && worst ? [`(${ageText(checkedAt)})`] : []),
-      ...(more > 0
-        ? [`· ${more === 1 ? l10n.t('1 more connection') : l10n.t('{0} more connections', numberText(more))}`]
-        : []),
-    ].join(' ');
+      (urgency === 'closed' || isOld) && worst && `(${ageText(checkedAt)})`,
+      more > 0 && `· ${more === 1 ? l10n.t('1 more connection') : l10n.t('{0} more connections', numberText(more))}`,
+    ]).join(' ');
     const overview = {
       command: commands.showOverview,
       title: l10n.t('Open Overview'),

@@ -1,4 +1,7 @@
-/** The sources of the connections of this window. The asynchronous functions connect if necessary, and throw the errors of connecting. */
+/**
+ * The sources of the connections of this window. The asynchronous functions connect if necessary, and throw the errors
+ * of connecting.
+ */
 
 import { basename } from 'node:path';
 import { type ClusterSource, type FileSource, type Source, sourceAt } from '../../../capabilities/source';
@@ -66,7 +69,9 @@ export function isSample({ configuration: { file } }: Pick<Source, 'configuratio
   return Object.values(sampleFiles).includes(basename(file?.path ?? ''));
 }
 
-/** Returns the snapshots and write-ahead logs that are open, except the samples and that of one connection. Opens none. */
+/**
+ * Returns the snapshots and write-ahead logs that are open, except the samples and that of one connection. Opens none.
+ */
 export function otherFiles({ all }: Pick<Connections, 'all'>, connectionId: string): readonly FileSource[] {
   return all.flatMap(({ configuration, source }) =>
     source?.file && configuration.id !== connectionId && !isSample(source) ? [source] : [],

@@ -21,13 +21,18 @@ export interface Connection {
   readonly source?: Source | undefined;
   /** As in {@link Source}, but also while a cluster is not connected. */
   readonly etcdPrefixes?: EtcdPrefixes;
-  /** The result of the last check of the connected cluster; absent before the first check, see {@link Connections.follow}. */
+  /**
+   * The result of the last check of the connected cluster; absent before the first check, see
+   * {@link Connections.follow}.
+   */
   readonly condition?: ClusterCondition | undefined;
   /** Includes earlier windows of the workspace; absent if it was never connected there. */
   readonly intent?: ConnectionIntent | undefined;
   /** The revision at which the tree shows the keyspace; absent for the current one. */
   readonly browsedRevision?: bigint | undefined;
-  /** As in {@link Source}, but also while it is not connected. Absent until the cluster is first restored or replaced. */
+  /**
+   * As in {@link Source}, but also while it is not connected. Absent until the cluster is first restored or replaced.
+   */
   readonly generation?: number | undefined;
   /** The `cluster.replaced` that began this generation. */
   readonly replacement?: EtcdscopeError | undefined;
@@ -59,7 +64,8 @@ export interface Connections {
    */
   requireChangeable(id: string, options?: { readonly isAskedLater: boolean }): Promise<void>;
   /**
-   * Asks before the first change on a new connection. Returns true if it has asked, and throws `cancelled` if the user declines.
+   * Asks before the first change on a new connection. Returns true if it has asked, and throws `cancelled` if the user
+   * declines.
    * @param saveLines Describe a save that the same question confirms.
    */
   allowChanges(id: string, saveLines?: readonly string[]): Promise<boolean>;
@@ -76,7 +82,10 @@ export interface Connections {
   /** Runs a single check immediately. Never rejects. */
   check(id: string): Promise<void>;
 
-  /** Makes the tree show the keyspace at a revision until the connection is closed; undefined selects the current revision. */
+  /**
+   * Makes the tree show the keyspace at a revision until the connection is closed; undefined selects the current
+   * revision.
+   */
   browseAt(id: string, revision: bigint | undefined): void;
 }
 

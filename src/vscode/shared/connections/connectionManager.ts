@@ -68,7 +68,8 @@ export class ConnectionManager implements Connections, Disposable {
     entries: readonly ConnectionConfiguration[],
     ignored: readonly ConnectionConfiguration[] = [],
   ): void {
-    [this.entries, this.ignored] = [entries, ignored];
+    this.entries = entries;
+    this.ignored = ignored;
     for (const id of this.searches.keys()) {
       if (this.sessions.get(id)?.state.kind !== 'connected') {
         this.protections.delete(id);

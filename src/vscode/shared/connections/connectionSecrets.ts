@@ -1,9 +1,11 @@
 import type * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 
 /**
  * `consent` is the user's permission to send the password without TLS. `neverSave` means that the user does not want to
- * be asked again whether to save the password or the passphrase. `credentials` are what ssh, kubectl or talosctl have read.
+ * be asked again whether to save the password or the passphrase. `credentials` are what ssh, kubectl or talosctl have
+ * read.
  */
 const kinds = ['password', 'passphrase', 'consent', 'neverSave', 'credentials'] as const;
 type Kind = (typeof kinds)[number];
@@ -94,13 +96,16 @@ function memoryKey(machine: string): string {
   return `storedSecrets ${machine}`;
 }
 
-/** Returns the name under which a secret is stored. The order of endpoints and hosts does not matter, and neither do duplicates. */
+/**
+ * Returns the name under which a secret is stored. The order of endpoints and hosts does not matter, and neither do
+ * duplicates.
+ */
 function secretName({ id, endpoints, ssh, kubectl, username, tls }: SecretOwner, kind: Kind): string {
   // Behind a different host or context, the same endpoint is a different cluster.
   const way =
     sshHosts({ ssh }).toSorted().join(' ') || (kubectl && [kubectl.context, kubectl.namespace, kubectl.selector]);
   const files = listSecretSources({ tls, kubectl }, kind);
-  const owner = [id, [...new Set(endpoints)].sort(), username ?? '', ...(way ? [way] : []), ...files];
+  const owner = [id, [...new Set(endpoints)].sort(), username ?? '', ...presentItems([way || undefined]), ...files];
   return `etcdscope.${kind} ${JSON.stringify(owner)}`;
 }
 

@@ -179,7 +179,9 @@ export class ConnectionSession implements Connection, Disposable {
     }
   }
 
-  /** Reconnects after the cluster was replaced. Everything that was read is outdated, so all readers need a new source. */
+  /**
+   * Reconnects after the cluster was replaced. Everything that was read is outdated, so all readers need a new source.
+   */
   private connectAnew(outdated: OpenedConnection, error: EtcdscopeError): void {
     if (this.opened !== outdated) {
       return;
@@ -250,7 +252,9 @@ export class ConnectionSession implements Connection, Disposable {
   }
 }
 
-/** Returns true if the new state does not have to be reported. The message of an error contains its code and its facts. */
+/**
+ * Returns true if the new state does not have to be reported. The message of an error contains its code and its facts.
+ */
 function isSameState(state: ConnectionState, current: ConnectionState): boolean {
   return state.kind === 'failed' && current.kind === 'failed'
     ? state.error.message === current.error.message

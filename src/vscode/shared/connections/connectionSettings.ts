@@ -47,7 +47,10 @@ export class ConnectionSettings extends DisposableOwner {
     return makeConnectionId(name, candidate => taken.has(candidate));
   }
 
-  /** Changes the fields of the patch. Also writes the id into the setting, because it must stay the same if the name changes. */
+  /**
+   * Changes the fields of the patch. Also writes the id into the setting, because it must stay the same if the name
+   * changes.
+   */
   async update(id: string, patch: ConnectionPatch): Promise<void> {
     const position = this.position(id);
     const entries = this.entries();
@@ -81,7 +84,9 @@ export class ConnectionSettings extends DisposableOwner {
     return position;
   }
 
-  /** Writes the setting and reports the change, because VS Code's own event may fire after this function has returned. */
+  /**
+   * Writes the setting and reports the change, because VS Code's own event may fire after this function has returned.
+   */
   private async write(entries: readonly unknown[]): Promise<void> {
     await vscode.workspace
       .getConfiguration(settings.section)

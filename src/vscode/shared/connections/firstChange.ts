@@ -50,7 +50,8 @@ async function ask(
   const question = saveLines
     ? l10n.t('Allow changes on {0}, bypassing the Kubernetes API server?', quotedText(name))
     : l10n.t('Allow changes on {0}?', quotedText(name));
-  // Enter chooses the first button, and the question can appear while the user is typing. So that button changes no setting.
+  // Enter chooses the first button, and the question can appear while the user is typing. So that button changes no
+  // setting.
   const answer = await showWarningMessage(question, { modal: true, detail }, keep, allow);
   if (answer !== allow) {
     setStatusBarMessage(l10n.t('Canceled. Nothing was changed.'), 10_000);

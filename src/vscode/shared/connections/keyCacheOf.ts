@@ -3,8 +3,8 @@ import { KeyCache } from '../../../core/keyspace/cache/keyCache';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 
 /**
- * The cache of each reader. A connection gets a new reader each time that it connects, also after a restore, so the cache never outlives
- * it.
+ * The cache of each reader. A connection gets a new reader each time that it connects, also after a restore, so the
+ * cache never outlives it.
  */
 const kept = new WeakMap<KeyspaceReader, KeyCache>();
 

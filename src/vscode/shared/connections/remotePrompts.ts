@@ -137,7 +137,8 @@ async function askForCopies(configuration: ConnectionConfiguration, { facts }: E
     sudoReason(name => facts[name]),
     l10n.t('Or run this command there. It copies the files for you:\n\n{0}', command),
   );
-  const [copy, again] = [l10n.t('Copy Command'), l10n.t('Read Again')];
+  const copy = l10n.t('Copy Command');
+  const again = l10n.t('Read Again');
   for (;;) {
     const answer = await showInformationMessage(
       l10n.t('Only root can read the certificates on {0}.', facts.target ?? ''),

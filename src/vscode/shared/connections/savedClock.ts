@@ -7,7 +7,10 @@ import { markFrom, saveMark } from './savedMark';
 
 const memoryKey = 'revisionClocks';
 
-/** Milliseconds between two requests for the current revision. Between them, the time of a write is uncertain if nothing else is read. */
+/**
+ * Milliseconds between two requests for the current revision. Between them, the time of a write is uncertain if nothing
+ * else is read.
+ */
 const interval = 30_000;
 /** The maximum number of connections to remember: those that were open last. */
 const maxConnections = 20;
@@ -16,8 +19,9 @@ const maxConnections = 20;
 const anyKey = Uint8Array.of(0);
 
 /**
- * Keeps for later windows when the revisions of a cluster were written, and asks for the current revision while the cluster is connected.
- * The times belong to the connection, not only to the id of the cluster: all clusters of one member with default options have the same id.
+ * Keeps for later windows when the revisions of a cluster were written, and asks for the current revision while the
+ * cluster is connected. The times belong to the connection, not only to the id of the cluster: all clusters of one
+ * member with default options have the same id.
  */
 export function keepClock(memory: vscode.Memento, connectionId: string, opened: OpenedConnection): OpenedConnection {
   const { store, readable } = opened.source;

@@ -9,7 +9,9 @@ export function saveMark(mark: HistoryMark): Readonly<Record<string, string>> {
 /** Returns the mark that {@link saveMark} has saved; undefined for anything else. */
 export function markFrom(saved: unknown): HistoryMark | undefined {
   const number = (name: keyof HistoryMark) => bigintFrom(isRecord(saved) ? saved[name] : undefined);
-  const [clusterId, revision, raftTerm] = [number('clusterId'), number('revision'), number('raftTerm')];
+  const clusterId = number('clusterId');
+  const revision = number('revision');
+  const raftTerm = number('raftTerm');
   return clusterId === undefined || revision === undefined || raftTerm === undefined
     ? undefined
     : { clusterId, revision, raftTerm, otherEntries: number('otherEntries') };

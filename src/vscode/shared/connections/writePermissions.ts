@@ -4,8 +4,8 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { Connection, Connections } from './connection';
 
 /**
- * Reads the permissions once per connection if authentication is certainly enabled: the server accepted a password, or denied a
- * read. If they cannot be read, the user can try to write, and etcd decides.
+ * Reads the permissions once per connection if authentication is certainly enabled: the server accepted a password, or
+ * denied a read. If they cannot be read, the user can try to write, and etcd decides.
  */
 export async function readWritePermissions(connection: Connection | undefined): Promise<void> {
   const source = connection?.source;
@@ -20,7 +20,8 @@ export function canWriteKey(connection: Connection | undefined, key: Uint8Array)
 }
 
 /**
- * Checks that a connection and its user can write these keys. Every command that writes calls it before its first question.
+ * Checks that a connection and its user can write these keys. Every command that writes calls it before its first
+ * question.
  * @param extent `any` if it is enough to write one key of each range, because the command asks for the key.
  * @throws EtcdscopeError as `Connections.requireChangeable`; `auth.permissionDenied`.
  */
@@ -34,7 +35,9 @@ export async function requireWriteAccess(
   await requireWritable(connections, connectionId, ranges, extent);
 }
 
-/** @throws EtcdscopeError `auth.permissionDenied` if the user is known to have no permission to write one of the ranges. */
+/**
+ * @throws EtcdscopeError `auth.permissionDenied` if the user is known to have no permission to write one of the ranges.
+ */
 export async function requireWritable(
   connections: Connections,
   connectionId: string,

@@ -25,8 +25,8 @@ const maxDistance = 60_000;
 const anyKey = Uint8Array.of(0);
 
 /**
- * Asks for a revision of a connection that can be read, or for a time. Connects first if necessary. Returns undefined if the user closes
- * the question.
+ * Asks for a revision of a connection that can be read, or for a time. Connects first if necessary. Returns undefined
+ * if the user closes the question.
  * @param title The name of the command.
  */
 export async function askRevision(
@@ -127,7 +127,10 @@ export function findingRevision<Result>(search: (signal: AbortSignal) => Promise
   return withCancellableProgress(title, (_report, signal) => search(signal));
 }
 
-/** Says so if the revision that was found is clearly older than requested, for example because there was no connection in between. */
+/**
+ * Says so if the revision that was found is clearly older than requested, for example because there was no connection
+ * in between.
+ */
 function reportDistance({ revision, time }: ResolvedRevision, requested: number): void {
   if (time !== undefined && requested - time > maxDistance) {
     void showInformationMessage(

@@ -28,9 +28,9 @@ interface ListQuestion extends ConnectionQuestion {
 }
 
 /**
- * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected one,
- * or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is selected.
- * Returns undefined if the user closes the list.
+ * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected
+ * one, or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is
+ * selected. Returns undefined if the user closes the list.
  *
  * @throws EtcdscopeError `configuration.invalid` if the tree item's connection was removed.
  */
@@ -131,7 +131,9 @@ export function pickWritableConnection(
   return pickConnection(connections, askForWritable(title, except));
 }
 
-/** Returns the connection for a command of the palette that writes. If a read-only cluster is selected, it always asks. */
+/**
+ * Returns the connection for a command of the palette that writes. If a read-only cluster is selected, it always asks.
+ */
 export function chooseWritableConnection(
   services: Pick<Services, 'connections' | 'selection'>,
   title: string,

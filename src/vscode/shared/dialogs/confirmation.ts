@@ -13,7 +13,10 @@ export async function confirmDanger(question: {
   return (await showWarningMessage(message, options, confirmLabel)) === confirmLabel;
 }
 
-/** Asks the user to type a text, so that pressing Enter alone cannot confirm. Returns false if the user closes the input box. */
+/**
+ * Asks the user to type a text, so that pressing Enter alone cannot confirm. Returns false if the user closes the input
+ * box.
+ */
 export async function confirmByTyping(question: {
   readonly title: string;
   readonly prompt: string;

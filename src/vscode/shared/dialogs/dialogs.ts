@@ -86,8 +86,8 @@ export function withProgress<T>(
 }
 
 /**
- * Asks for a line of text. Returns undefined if the box was closed. The box stays open without the focus: users look up what they
- * type, and a panel that finishes loading takes the focus.
+ * Asks for a line of text. Returns undefined if the box was closed. The box stays open without the focus: users look up
+ * what they type, and a panel that finishes loading takes the focus.
  */
 export function showInputBox(
   options: Omit<vscode.InputBoxOptions, 'ignoreFocusOut'>,
@@ -177,7 +177,9 @@ export function createQuickPick<T extends vscode.QuickPickItem>(): vscode.QuickP
   });
 }
 
-/** Shows a quick pick, and disposes it afterwards. Returns the item that the user accepts, undefined if it was closed. */
+/**
+ * Shows a quick pick, and disposes it afterwards. Returns the item that the user accepts, undefined if it was closed.
+ */
 export function acceptedItem<T extends vscode.QuickPickItem>(pick: vscode.QuickPick<T>): Promise<T | undefined> {
   return new Promise(resolve => {
     pick.onDidAccept(() => {

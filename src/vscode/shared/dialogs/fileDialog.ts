@@ -23,9 +23,8 @@ export async function showFileDialog({
   allowsOtherMachines = false,
   ...dialog
 }: FileDialog): Promise<readonly vscode.Uri[]> {
-  const chosen = await (dialog.kind === 'open'
-    ? vscode.window.showOpenDialog(dialog)
-    : vscode.window.showSaveDialog(dialog));
+  const chosen =
+    dialog.kind === 'open' ? await vscode.window.showOpenDialog(dialog) : await vscode.window.showSaveDialog(dialog);
   const files = [chosen ?? []].flat();
   return allowsOtherMachines || checkOnThisMachine(files, dialog.kind) ? files : [];
 }

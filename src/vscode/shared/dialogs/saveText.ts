@@ -48,8 +48,8 @@ export async function askForFile({
 }
 
 /**
- * Writes a file that the user has chosen. Only its owner can read it, because everything from a cluster can be confidential. A file that is
- * not on this machine gets the permissions that its file system gives.
+ * Writes a file that the user has chosen. Only its owner can read it, because everything from a cluster can be
+ * confidential. A file that is not on this machine gets the permissions that its file system gives.
  * @throws FileSystemError with a sentence for the user.
  */
 export async function writeChosenFile(uri: vscode.Uri, bytes: Uint8Array): Promise<void> {
@@ -65,8 +65,8 @@ export async function writeChosenFile(uri: vscode.Uri, bytes: Uint8Array): Promi
 }
 
 /**
- * Asks for a file, writes a text to it and opens it: HTML in the browser, if the user wants that. Returns false if the user closes the
- * dialog.
+ * Asks for a file, writes a text to it and opens it: HTML in the browser, if the user wants that. Returns false if the
+ * user closes the dialog.
  *
  * @param makeText called after the user has chosen the file. Nothing is written if it throws.
  */

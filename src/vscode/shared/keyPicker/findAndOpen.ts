@@ -22,12 +22,17 @@ export async function findAndOpen(
   const { connectionId } = target;
   const { reader, revision } = await shownSource(services.connections, connectionId);
   const prefix = isKeyTarget(target) ? target.key : target.prefix;
-  await (isKeyTarget(target) && !(await isOnlyPrefix(reader, prefix))
-    ? vscode.commands.executeCommand(commands.openKey, { ...target, revision })
-    : vscode.commands.executeCommand(commands.revealInTree, { connectionId, prefix }));
+  if (isKeyTarget(target) && !(await isOnlyPrefix(reader, prefix))) {
+    await vscode.commands.executeCommand(commands.openKey, { ...target, revision });
+  } else {
+    await vscode.commands.executeCommand(commands.revealInTree, { connectionId, prefix });
+  }
 }
 
-/** Returns true if other keys begin with a key that does not exist, or that the user cannot read. Opening a key reports any error. */
+/**
+ * Returns true if other keys begin with a key that does not exist, or that the user cannot read. Opening a key reports
+ * any error.
+ */
 async function isOnlyPrefix(reader: KeyspaceReader, key: Uint8Array): Promise<boolean> {
   const [own, below] = await Promise.all(
     [{ key }, prefixRange(key)].map(range => settleAsFact(reader.range({ ...range, countOnly: true }))),

@@ -7,6 +7,7 @@ import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKe
 import { resolveName } from '../../../capabilities/search/resolveName';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
@@ -39,7 +40,9 @@ export interface KeyQuestion {
   readonly text?: string;
   /** Only searches the keys with this prefix. */
   readonly prefix?: Uint8Array;
-  /** `existing` asks for a key or a directory, `past` for a key that can be deleted, and `watch` for any key or prefix. */
+  /**
+   * `existing` asks for a key or a directory, `past` for a key that can be deleted, and `watch` for any key or prefix.
+   */
   readonly use: 'existing' | 'past' | 'watch';
   readonly placeholder?: string;
   /** The keys to search instead of those of the store. */
@@ -49,8 +52,8 @@ export interface KeyQuestion {
 }
 
 /**
- * The one picker of keys. It completes a path level by level, and searches for any other text while the user types: first in the keys
- * that earlier searches have kept, then in the store.
+ * The one picker of keys. It completes a path level by level, and searches for any other text while the user types:
+ * first in the keys that earlier searches have kept, then in the store.
  * @returns undefined if the user closes it, or runs a command from it.
  * @throws EtcdscopeError what `resolveName` throws for the typed text.
  */
@@ -103,8 +106,8 @@ const levelPause = 80;
 const typingPause = 170;
 
 /**
- * Milliseconds for each kept key before the same list asks again what has changed: a minute for a million keys. etcd 3.5 reads all
- * values to answer that.
+ * Milliseconds for each kept key before the same list asks again what has changed: a minute for a million keys. etcd
+ * 3.5 reads all values to answer that.
  */
 const freshPerKey = 0.06;
 
@@ -165,7 +168,8 @@ class KeyPicker {
       keepScrollPosition: true,
       // The user may look something up in a panel or a document.
       ignoreFocusOut: true,
-      // VS Code would move names that resemble the text to the top. Its types lack the property, and a version without it ignores it.
+      // VS Code would move names that resemble the text to the top. Its types lack the property, and a version without
+      // it ignores it.
       sortByLabel: false,
     });
     return new Promise(resolve => {
@@ -240,7 +244,9 @@ class KeyPicker {
     if (text === this.text) {
       return;
     }
-    [this.text, this.found, this.isAccepted] = [text, undefined, false];
+    this.text = text;
+    this.found = undefined;
+    this.isAccepted = false;
     this.search.abort();
     this.search = new AbortController();
     const { signal } = this.search;
@@ -328,7 +334,11 @@ class KeyPicker {
     }
     await sleep(typingPause, undefined, { signal });
     const result = yield* this.searchStore(reader, kept, text, earlier, { completions, readAt }, signal);
-    yield* result.keys.length === 0 ? this.afterNoMatch(text, result, signal, isFull) : [result];
+    if (result.keys.length === 0) {
+      yield* this.afterNoMatch(text, result, signal, isFull);
+    } else {
+      yield result;
+    }
   }
 
   /** Yields the progress of the search, and returns its result. */
@@ -343,7 +353,8 @@ class KeyPicker {
     const found = new RankedKeys(text, reader.etcdPrefixes);
     const freshSince = Math.max(this.openedAt, Date.now() - kept.count * freshPerKey);
     const startedAt = Date.now();
-    let [oldest, shownAt] = [startedAt, startedAt];
+    let oldest = startedAt;
+    let shownAt = startedAt;
     for await (const step of readCached(reader, kept, [prefixRange(this.prefix)], { signal, freshSince })) {
       found.add(step.page);
       oldest = Math.min(oldest, step.readAt);
@@ -365,7 +376,9 @@ class KeyPicker {
     return { completions, keys, last: lastItem(keys, hasMore), readAt: oldest < startedAt ? oldest : undefined };
   }
 
-  /** Tries the text as the short name of a custom type. That reads all definitions, so it is not done for each letter. */
+  /**
+   * Tries the text as the short name of a custom type. That reads all definitions, so it is not done for each letter.
+   */
   private async *afterNoMatch(text: string, found: Found, signal: AbortSignal, isFull: boolean): AsyncGenerator<Found> {
     const { full, reason } = await noMatchReason(await this.currentKeyspace(), text, { signal });
     if (full && !isFull) {
@@ -385,7 +398,10 @@ class KeyPicker {
     return this.keyspace as Source;
   }
 
-  /** Returns the title, including which keys are searched if the user can read only some. That is unknown before the first search. */
+  /**
+   * Returns the title, including which keys are searched if the user can read only some. That is unknown before the
+   * first search.
+   */
   private titleOfRange(): string {
     const connection = this.services.connections.find(this.connectionId);
     const parts = connection?.source?.readable?.knownParts;
@@ -411,13 +427,13 @@ class KeyPicker {
     const isTypedFirst =
       question.use === 'watch' || areOthers || (completions?.isDirectory && question.use === 'existing');
     const hasTyped = text !== '' && (question.use === 'past' || completions?.isPath || text.startsWith('/'));
-    const items = [
+    const items = presentItems([
       ...(question.tasksFor?.(text) ?? []),
-      ...(isTypedFirst ? [this.typedItem()] : []),
+      isTypedFirst && this.typedItem(),
       ...rows,
-      ...(hasTyped && !isTypedFirst ? [this.typedItem()] : []),
-      ...(last ? [last] : []),
-    ];
+      hasTyped && !isTypedFirst && this.typedItem(),
+      last,
+    ]);
     const idOf = (item: PickerItem | undefined) =>
       `${item?.label} ${item?.description} ${hexFromBytes(item?.key ?? item?.directory ?? emptyBytes)}`;
     const active = this.found && pick.activeItems.find(each => each !== pick.items[0]);

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText, equalBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { delimiterAtEnd, delimitersFrom, parentOf } from '../../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -52,7 +53,7 @@ export async function listCompletions(
     return { items: items.filter(({ directory }) => directory), isPath: false };
   }
   return {
-    items: [...items, ...(next ? [informationItem(l10n.t('Type more of the key to see others.'))] : [])],
+    items: presentItems([...items, next && informationItem(l10n.t('Type more of the key to see others.'))]),
     isPath: true,
     isDirectory: isAtEnd && !children.some(({ key }) => equalBytes(key, typed)),
   };
@@ -63,7 +64,7 @@ export function itemOfMatch(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Picker
   const { icon, note } = appearanceOfKey(key, etcdPrefixes);
   const name = describeRegistryKey(key, etcdPrefixes)?.name;
   const registry = registryOfKey(key, etcdPrefixes);
-  const place = [note, ...(registry === registryPrefixes[0] ? [] : [registry])].filter(part => part !== undefined);
+  const place = presentItems([note, registry !== registryPrefixes[0] && registry]);
   return {
     // The name comes first, because a narrow list cuts off the end. Other keys have nothing better than their text.
     label: shortened(keyText(note === undefined || name === undefined ? key : bytesFromText(name))),

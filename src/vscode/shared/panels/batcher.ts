@@ -13,9 +13,9 @@ export interface BatcherOptions {
 const restForWork = 3;
 
 /**
- * Runs a task soon after it was requested, for events that can occur thousands of times per second. It waits until an interval
- * has passed, and until the receiver has acknowledged earlier batches. A slow receiver therefore has no backlog, and its next
- * batch is up to date.
+ * Runs a task soon after it was requested, for events that can occur thousands of times per second. It waits until an
+ * interval has passed, and until the receiver has acknowledged earlier batches. A slow receiver therefore has no
+ * backlog, and its next batch is up to date.
  */
 export class Batcher implements Disposable {
   private timer: NodeJS.Timeout | undefined;

@@ -93,8 +93,8 @@ export function capabilityPage<Input, Result, Own extends Button>(
 }
 
 /**
- * Returns the source that the tree shows, with what earlier inspections have read. Connects if necessary, and throws the
- * errors of connecting.
+ * Returns the source that the tree shows, with what earlier inspections have read. Connects if necessary, and throws
+ * the errors of connecting.
  */
 export async function inspectedKeyspace(
   services: Pick<Services, 'connections'>,

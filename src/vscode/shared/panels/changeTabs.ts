@@ -25,7 +25,9 @@ export interface ChangeKind<Request, Progress, Own extends Button = never>
    * @param last Undefined in a tab of an earlier window.
    */
   readonly requestAgain: (id: string, last: LastRequest<Request, Progress> | undefined) => Promise<Request | undefined>;
-  /** Asks the question of a button that only this kind has. Returns the new request; undefined if the user closes it. */
+  /**
+   * Asks the question of a button that only this kind has. Returns the new request; undefined if the user closes it.
+   */
   readonly ask?: (button: Own, id: string, request: Request) => Promise<Request | undefined>;
   /** Returns the view for a tab of an earlier window. Only the tabs of connections are restored. */
   readonly forgottenView?: (name: string) => ReportView;

@@ -2,8 +2,8 @@ import { about, type Button, type ReportButton } from '../../../report/buttons';
 import type { ReportArea, ReportView } from '../../../report/reportView';
 
 /**
- * The buttons of a report that a page shows. A page names a button by an id, and is not trusted with any other. A button
- * with data gets a new id, which is valid only for this version of the report: a click that was made just before
+ * The buttons of a report that a page shows. A page names a button by an id, and is not trusted with any other. A
+ * button with data gets a new id, which is valid only for this version of the report: a click that was made just before
  * the report changed must not act on a different row.
  */
 export class OfferedButtons<Own extends Button> {

@@ -98,7 +98,7 @@ export function navigationOf(
 }
 
 /**
- * Also the names of the panels' bundles in dist/media, except for reports, which share one. The report of a capability that is not
- * listed as a page gets a separate tab.
+ * Also the names of the panels' bundles in dist/media, except for reports, which share one. The report of a capability
+ * that is not listed as a page gets a separate tab.
  */
 export type PanelName = PageName | CapabilityName | 'secretData' | 'table' | 'watch';

@@ -38,7 +38,8 @@ export interface PanelOptions<C extends Contract> {
 
 /**
  * A page in an editor tab. It only displays the state of its owner: the page is discarded while the tab is hidden or
- * shows a different one, and created again afterwards. Each new page reports that it is ready, and receives the current state.
+ * shows a different one, and created again afterwards. Each new page reports that it is ready, and receives the current
+ * state.
  */
 export class Panel<C extends Contract> implements Disposable, TabPage {
   private readonly disposables = new DisposableStore();

@@ -15,7 +15,10 @@ export interface PanelPage {
   readonly startData: unknown;
 }
 
-/** The hash of an empty text. The toolkit adds an empty style element, to test whether the browser knows `:focus-visible`. */
+/**
+ * The hash of an empty text. The toolkit adds an empty style element, to test whether the browser knows
+ * `:focus-visible`.
+ */
 const emptyStyle = "'sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU='";
 
 /** Allows only the script with the nonce, and styles and fonts from the panel's own folder. */

@@ -14,7 +14,8 @@ import type { ReportKind } from './reportTabs';
 
 interface RestorableTabs {
   /**
-   * Takes over a tab that VS Code reopens after a reload, when it is first shown. If this returns false, the tab closes.
+   * Takes over a tab that VS Code reopens after a reload, when it is first shown. If this returns false, the tab
+   * closes.
    * @param kept The state that the panel has saved. It is not validated.
    */
   restore(tab: vscode.WebviewPanel, kept: unknown): boolean | Promise<boolean>;
@@ -43,7 +44,10 @@ export function registerReport<T, Own extends Button>(
   });
 }
 
-/** Registers tabs of one kind, and their commands. Their owner is created when the first of them is needed, or by `load`. */
+/**
+ * Registers tabs of one kind, and their commands. Their owner is created when the first of them is needed, or by
+ * `load`.
+ */
 export function registerTabs<Owner extends TabOwner>(
   services: Services,
   name: PanelName,

@@ -42,34 +42,46 @@ export interface ReportTab<T> {
 
 /** What distinguishes one kind of report from the others. `Own` is the union of the buttons that only it has. */
 export interface ReportKind<T, Own extends Button = never> {
-  /** The title of the report, for a tab of an earlier window if there is no `restore`, and for one that pageList.ts lacks. */
+  /**
+   * The title of the report, for a tab of an earlier window if there is no `restore`, and for one that pageList.ts
+   * lacks.
+   */
   readonly title?: string | undefined;
   /** The name of one of VS Code's icons that scripts/build.mjs writes for tabs. */
   readonly icon: string;
   readonly view: (tab: ReportTab<T>) => ReportView<Own>;
-  /** Asks the questions of the command and runs it, also for {@link againAction}. Returns undefined if the user closes a question. */
+  /**
+   * Asks the questions of the command and runs it, also for {@link againAction}. Returns undefined if the user closes a
+   * question.
+   */
   readonly run?: (
     target: unknown,
     selected?: unknown,
   ) => Promise<
     { readonly configuration: Pick<ConnectionConfiguration, 'id' | 'name'>; readonly content: T } | undefined
   >;
-  /** For {@link exportAction}: the title of the dialog, the end of the file's name, and the formats besides HTML and Markdown. */
+  /**
+   * For {@link exportAction}: the title of the dialog, the end of the file's name, and the formats besides HTML and
+   * Markdown.
+   */
   readonly exported?: {
     readonly title: string;
     readonly suffix: string;
     readonly formats?: (content: T) => readonly AnswerFormat[];
   };
   /**
-   * Runs the buttons that only this report has, and `again` and `export` if there is no `run` or `exported`. `change` replaces what the tab shows; `row` is the
-   * id of a row of its list. The pages that it opens appear in the same tab.
+   * Runs the buttons that only this report has, and `again` and `export` if there is no `run` or `exported`. `change`
+   * replaces what the tab shows; `row` is the id of a row of its list. The pages that it opens appear in the same tab.
    */
   readonly act?: (button: Own, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
   /** Returns rows of the report's list. */
   readonly rows?: (query: ListQuery, content: T) => ListPage | undefined;
   /** Returns what `restore` needs besides the connection. Never a value or a result. */
   readonly keep?: (content: T) => object | undefined;
-  /** Returns the content for a tab of an earlier window, or false to close it. Without this, the tab offers to run the command again. */
+  /**
+   * Returns the content for a tab of an earlier window, or false to close it. Without this, the tab offers to run the
+   * command again.
+   */
   readonly restore?: (connectionId: string, kept: unknown) => T | false;
   /** Returns the view for a tab of an earlier window, if it must say more than that its result is gone. */
   readonly lostView?: ((name: string) => ReportView) | undefined;

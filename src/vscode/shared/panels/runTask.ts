@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import { commands } from '../../../manifest/commands';
 import { about, type TaskButton } from '../../../report/buttons';
 import { isCluster } from '../../../report/connectionConfiguration';
@@ -10,7 +11,7 @@ export async function runTask(connections: Connections, button: TaskButton, conn
   // A restore plan is about a snapshot file, so the user is asked for one instead of using this cluster.
   const isAboutOther = button.id === 'planRestore' && connection !== undefined && isCluster(connection);
   const target = isAboutOther || isLooseId(connectionId) ? button[about] : { connectionId, ...button[about] };
-  await vscode.commands.executeCommand(commands[button.id], ...(target ? [target] : []));
+  await vscode.commands.executeCommand(commands[button.id], ...presentItems([target]));
 }
 
 /** Returns true for the id of a tab that belongs to no connection. No connection can have such an id. */

@@ -2,8 +2,8 @@
  * An editor tab about one connection. It shows one page at a time (a `Panel`), and keeps the others until it is closed:
  * they continue to work, as they do in a hidden tab.
  *
- * A connection has one such tab for all pages of pageList.ts, until the user moves a page to the side. A page that is open stays in its
- * tab. A new page goes to the tab that has asked for it, otherwise to the oldest one.
+ * A connection has one such tab for all pages of pageList.ts, until the user moves a page to the side. A page that is
+ * open stays in its tab. A new page goes to the tab that has asked for it, otherwise to the oldest one.
  */
 import * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/isRecord';
@@ -135,7 +135,10 @@ export class Tab {
     }
   }
 
-  /** Moves the current page to a new tab beside this one, which then shows the page before it, or the first one of the strip. */
+  /**
+   * Moves the current page to a new tab beside this one, which then shows the page before it, or the first one of the
+   * strip.
+   */
   private async moveAside(): Promise<void> {
     const { services, connectionId, current: page } = this;
     const connection = services.connections.find(connectionId);

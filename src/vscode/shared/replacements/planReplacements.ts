@@ -54,7 +54,8 @@ export interface PlanOptions extends CallOptions {
 const maxNamed = 3;
 
 /**
- * Finds out what changes if a text is replaced in values. Keeps none of the values, so that any number of them can be planned.
+ * Finds out what changes if a text is replaced in values. Keeps none of the values, so that any number of them can be
+ * planned.
  * @throws {EtcdscopeError} `search.badPattern`, and whatever the reader throws.
  */
 export async function planReplacements(
@@ -72,7 +73,9 @@ export async function planReplacements(
   const values: PlannedValue[] = [];
   const keys: Pick<KeyValue, 'key' | 'modRevision'>[] = [];
   const kept = new Map<SkipReason | 'denied', KeyGroup>();
-  let [read, count, bytes] = [0, 0, 0];
+  let read = 0;
+  let count = 0;
+  let bytes = 0;
   const keep = (why: SkipReason | 'denied', { key }: KeyValue) => {
     const group = kept.get(why) ?? { count: 0, first: [] };
     const named = group.first.length < maxNamed ? [...group.first, key.slice()] : group.first;
@@ -113,7 +116,10 @@ export async function planReplacements(
   return { values, count, bytes, kept, keys, revision, ...(prefix && { prefix }) };
 }
 
-/** Returns a replacer that skips values whose bytes show that they do not have the text, which is a hundred times faster. */
+/**
+ * Returns a replacer that skips values whose bytes show that they do not have the text, which is a hundred times
+ * faster.
+ */
 export async function createReplacer(
   { connectionId, changes, messageTypeOf }: Pick<ReplacementRequest, 'connectionId' | 'changes' | 'messageTypeOf'>,
   etcdPrefixes: EtcdPrefixes,
@@ -158,8 +164,9 @@ export function chosenPlace(
 }
 
 /**
- * Returns the function that changes the values of copies as the user has reviewed it. Values that have the text, but were written since, are
- * not copied: they could keep what the user wants to replace, such as the address of a different environment.
+ * Returns the function that changes the values of copies as the user has reviewed it. Values that have the text, but
+ * were written since, are not copied: they could keep what the user wants to replace, such as the address of a
+ * different environment.
  */
 export function reviewedCopies(
   { revision }: Pick<PlannedReplacements, 'revision'>,

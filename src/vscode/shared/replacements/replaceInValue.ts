@@ -1,4 +1,6 @@
-/** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
+/**
+ * The only place where a text is replaced in a value: turns the value into the text that its document shows, and back.
+ */
 
 import type { SkipReason } from '../../../capabilities/search/skippedValues';
 import {
@@ -49,7 +51,10 @@ export interface ReplacedValue {
   readonly replacements: readonly Replacement[];
   /** The bytes to store. */
   readonly value: Uint8Array;
-  /** True if the name or namespace of an object has the text, too. It is not replaced there, because the key contains it. */
+  /**
+   * True if the name or namespace of an object has the text, too. It is not replaced there, because the key contains
+   * it.
+   */
   readonly keepsName: boolean;
 }
 
@@ -126,7 +131,8 @@ async function replaceInValue(
 }
 
 /**
- * Finds the places to replace as the search does: JSON on one line is searched as it is stored, and formatted if that has no match.
+ * Finds the places to replace as the search does: JSON on one line is searched as it is stored, and formatted if that
+ * has no match.
  * @param content Undefined if the text is rendered from an object or a message.
  */
 async function findMatches(shown: string, content: DecodedValue | undefined, matchesIn: ReplacerContext['matchesIn']) {
@@ -169,7 +175,8 @@ async function replaceMatches(
   isWanted: (place: number) => boolean,
 ): Promise<ReplacedValue | SkipReason | undefined> {
   const { keyValue, text, form, replacements: matches } = planned;
-  // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in both.
+  // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in
+  // both.
   const copied = form ? copiedNames(text, decoded.object) : [];
   const found = matches.filter(each => !copied.some(({ start, end }) => each.start < end && each.end > start));
   const encode = (replacements: readonly Replacement[]) =>
@@ -188,7 +195,10 @@ async function replaceMatches(
   return equalBytes(encoded, keyValue.value) ? undefined : { text, replacements: wanted, value: encoded, keepsName };
 }
 
-/** Returns all places in the order of the text. Of those that overlap, the first one counts. Undefined if a search took too long. */
+/**
+ * Returns all places in the order of the text. Of those that overlap, the first one counts. Undefined if a search took
+ * too long.
+ */
 function joined(matches: readonly (readonly Replacement[] | undefined)[]): readonly Replacement[] | undefined {
   if (matches.includes(undefined)) {
     return undefined;
@@ -221,7 +231,10 @@ interface PlannedText {
   readonly replacements: readonly Replacement[];
 }
 
-/** Returns the bytes to store; none if they would be invalid, and then the replacements that change the name or namespace of the object. */
+/**
+ * Returns the bytes to store; none if they would be invalid, and then the replacements that change the name or
+ * namespace of the object.
+ */
 async function encodeReplaced(
   planned: PlannedText,
   decoded: DecodedValue,
@@ -256,7 +269,8 @@ async function encodeReplaced(
 /** Returns the text with all replacements, and where they are in it. */
 export function replaceAll({ text, replacements }: Pick<ReplacedValue, 'text' | 'replacements'>) {
   const parts: string[] = [];
-  let [end, length] = [0, 0];
+  let end = 0;
+  let length = 0;
   const add = (part: string) => {
     parts.push(part);
     length += part.length;

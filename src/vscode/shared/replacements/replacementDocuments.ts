@@ -24,7 +24,9 @@ export interface Review {
 /** Distinguishes the documents of each review, because VS Code keeps those of earlier ones for a while. */
 let reviews = 0;
 
-/** The texts of values before and after their changes, which are read when the user compares them. They are read-only. */
+/**
+ * The texts of values before and after their changes, which are read when the user compares them. They are read-only.
+ */
 export class ReplacementDocuments extends DisposableOwner implements vscode.TextDocumentContentProvider {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<vscode.Uri>());
   private readonly name = `${++reviews}`;
@@ -64,7 +66,10 @@ export class ReplacementDocuments extends DisposableOwner implements vscode.Text
     return uri.query.startsWith('before') ? whole.text : replaceAll({ ...whole, replacements }).text;
   }
 
-  /** Returns the value as it was planned. The revision of the plan can be compacted by now, but most values are still the same. */
+  /**
+   * Returns the value as it was planned. The revision of the plan can be compacted by now, but most values are still
+   * the same.
+   */
   private async read(connectionId: string, key: Uint8Array): Promise<KeyValue | undefined> {
     const { revision } = this.review.planned;
     const reader = await this.services.connections.reader(connectionId);

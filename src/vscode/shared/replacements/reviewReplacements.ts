@@ -49,9 +49,9 @@ export const reviewCommands: OpenReview = {
 };
 
 /**
- * Lists what is about to change in values, until the user applies or discards it. Each key and each place has a checkbox, and opens as a
- * comparison. Returns true if something may have been written. VS Code's own preview of changes opens and changes a document for each
- * file, and keeps only 50.
+ * Lists what is about to change in values, until the user applies or discards it. Each key and each place has a
+ * checkbox, and opens as a comparison. Returns true if something may have been written. VS Code's own preview of
+ * changes opens and changes a document for each file, and keeps only 50.
  */
 export async function reviewReplacements(services: Services, review: Review): Promise<boolean> {
   reviewCommands.discardReplacements();

@@ -15,12 +15,12 @@ export interface Selection<Row> {
 }
 
 /**
- * Returns the row of a tree that has the focus. Arrow keys move the focus without changing the selection, but VS Code only
- * reports the selection to extensions (`TreeView.activeItem` is a proposed API). So this toggles whether the focused row is
- * selected, and back: it is the row that the selection gains or loses.
+ * Returns the row of a tree that has the focus. Arrow keys move the focus without changing the selection, but VS Code
+ * only reports the selection to extensions (`TreeView.activeItem` is a proposed API). So this toggles whether the
+ * focused row is selected, and back: it is the row that the selection gains or loses.
  *
- * While VS Code requests rows again, the selection that it reports lacks them. So an attempt only counts if exactly one row
- * changes, and if the selection is the same before and after. Returns undefined if no attempt counts.
+ * While VS Code requests rows again, the selection that it reports lacks them. So an attempt only counts if exactly one
+ * row changes, and if the selection is the same before and after. Returns undefined if no attempt counts.
  */
 export async function focusedRow<Row>(tree: Selection<Row>): Promise<Row | undefined> {
   const toggle = async () => {

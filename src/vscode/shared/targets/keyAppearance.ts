@@ -45,8 +45,8 @@ const iconOfAnyKey = 'symbol-key';
 const iconOfDirectory = 'file-directory';
 
 /**
- * Returns the icon and note of a directory. That of a resource has the icon of its objects. The note is the name that kubectl
- * uses, such as "nodes" for `minions`.
+ * Returns the icon and note of a directory. That of a resource has the icon of its objects. The note is the name that
+ * kubectl uses, such as "nodes" for `minions`.
  */
 export function appearanceOfDirectory(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): KeyAppearance {
   const described = describeRegistryKey(prefix, etcdPrefixes);
@@ -64,8 +64,8 @@ export function appearanceOfResource(prefix: Uint8Array, etcdPrefixes: EtcdPrefi
 }
 
 /**
- * Returns the icon and note of a key. The note contains the resource and namespace: "secrets · kube-system". After the value was
- * read, a lock means that it is encrypted, and an open lock means that a Secret is not.
+ * Returns the icon and note of a key. The note contains the resource and namespace: "secrets · kube-system". After the
+ * value was read, a lock means that it is encrypted, and an open lock means that a Secret is not.
  */
 export function appearanceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes, details?: ObjectDetails): KeyAppearance {
   // A key that ends with a slash is not an object, even under a registry prefix.

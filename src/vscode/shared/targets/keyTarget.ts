@@ -37,7 +37,9 @@ export interface MemberTarget extends ConnectionTarget {
   readonly memberId: string;
 }
 
-/** Returns true for a target. Commands can be called by any extension with any arguments, so the arguments are checked. */
+/**
+ * Returns true for a target. Commands can be called by any extension with any arguments, so the arguments are checked.
+ */
 export function isConnectionTarget(value: unknown): value is ConnectionTarget {
   return isRecord(value) && typeof value.connectionId === 'string';
 }
@@ -81,8 +83,9 @@ export function rowsOf(row: unknown, selected: unknown): readonly unknown[] {
 }
 
 /**
- * An option of a tree that is focused before it has rows. VS Code hides an empty tree below a message, and the focus is then lost, so that
- * arrow keys do nothing when the rows arrive. It does not hide a tree that takes drops (`updateContentAreas` of its `TreeView`, 1.139).
+ * An option of a tree that is focused before it has rows. VS Code hides an empty tree below a message, and the focus is
+ * then lost, so that arrow keys do nothing when the rows arrive. It does not hide a tree that takes drops
+ * (`updateContentAreas` of its `TreeView`, 1.139).
  */
 export const keepsFocus = {
   dragAndDropController: { dragMimeTypes: [], dropMimeTypes: [], handleDrop: () => undefined },

@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyPath';
@@ -28,8 +29,8 @@ export interface DocumentTarget extends KeyTarget, DocumentOptions {}
 /**
  * Returns the URI of a key's document. Each key has one document that can be edited: the authority is the connection's
  * id, and the path is the key's canonical path (core/keyspace/keyPath.ts). A query makes the document read-only:
- * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order. Instead of a format,
- * `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited.
+ * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order. Instead of a
+ * format, `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited.
  * @throws EtcdscopeError `key.tooLong` for a key of more than {@link maxDocumentKey} bytes.
  */
 export function uriFromKey({ connectionId, key }: KeyTarget, options: DocumentOptions = {}): vscode.Uri {
@@ -70,11 +71,11 @@ export function directoryFromUri({ scheme, authority: connectionId, path }: vsco
 }
 
 function queryFromOptions({ revision, format, entry }: DocumentOptions): string {
-  const parameters = [
-    ...(revision === undefined ? [] : [`revision=${revision}`]),
-    ...(format === undefined ? [] : [`format=${format}`]),
-    ...(entry && !format ? [`${entry.isBinary ? 'bytes' : 'text'}=${entry.name}`] : []),
-  ];
+  const parameters = presentItems([
+    revision !== undefined && `revision=${revision}`,
+    format !== undefined && `format=${format}`,
+    entry && !format && `${entry.isBinary ? 'bytes' : 'text'}=${entry.name}`,
+  ]);
   return parameters.join('&');
 }
 

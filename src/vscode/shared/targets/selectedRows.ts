@@ -10,7 +10,10 @@ import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget, rowsOf 
 
 export type KeysRow = KeyTarget | PrefixTarget;
 
-/** Returns the rows that a command was called on: those selected in the etcd view if it was called from the Command Palette. */
+/**
+ * Returns the rows that a command was called on: those selected in the etcd view if it was called from the Command
+ * Palette.
+ */
 export function givenRows(
   { selection }: Pick<Services, 'selection'>,
   row: unknown,
@@ -58,7 +61,10 @@ export function connectionIdOf(rows: readonly KeysRow[]): string | undefined {
   return [...ids][0];
 }
 
-/** Returns a reader for some rows, and the prefixes that it is to read. A single directory is read as fast as the source can. */
+/**
+ * Returns a reader for some rows, and the prefixes that it is to read. A single directory is read as fast as the source
+ * can.
+ */
 export function readerOfRows(
   source: KeyspaceReader,
   rows: readonly KeysRow[],

@@ -7,8 +7,8 @@ import type { KeyTarget } from '../targets/keyTarget';
 const maxHeld = 40;
 
 /**
- * Earlier values that are already in memory, for documents that show a key at a revision. They come from a watch or from the page Deleted, and
- * etcd itself may have compacted them since.
+ * Earlier values that are already in memory, for documents that show a key at a revision. They come from a watch or
+ * from the page Deleted, and etcd itself may have compacted them since.
  */
 export class HeldValues {
   private readonly held = new LRUCache<string, KeyValue>({ max: maxHeld });
@@ -18,7 +18,9 @@ export class HeldValues {
     this.held.set(nameOf(target, revision), keyValue);
   }
 
-  /** Drops the values of a connection whose cluster was replaced, because the same revisions now have different values. */
+  /**
+   * Drops the values of a connection whose cluster was replaced, because the same revisions now have different values.
+   */
   forget(connectionId: string): void {
     for (const name of [...this.held.keys()]) {
       if (name.startsWith(`${connectionId} `)) {

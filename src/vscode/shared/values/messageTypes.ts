@@ -1,4 +1,7 @@
-/** The setting `etcdscope.protobufTypes`, which says what the values below a prefix are. It applies to all connections and open files. */
+/**
+ * The setting `etcdscope.protobufTypes`, which says what the values below a prefix are. It applies to all connections
+ * and open files.
+ */
 
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
@@ -63,7 +66,10 @@ export async function loadMessageType(key: Uint8Array, etcdPrefixes: EtcdPrefixe
   return entry && (await loadMessageTypes(etcdPrefixes, [entry]))(key);
 }
 
-/** Like {@link loadMessageType}, for many keys. Each file that cannot be read is reported once, with the first key that requires it. */
+/**
+ * Like {@link loadMessageType}, for many keys. Each file that cannot be read is reported once, with the first key that
+ * requires it.
+ */
 export async function loadMessageTypes(
   etcdPrefixes: EtcdPrefixes,
   entries = messageTypeEntries(),

@@ -5,7 +5,9 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { Services } from '../services';
 import { confirmAndApply } from './clusterChanges';
 
-/** Maximum length in characters of a line that a dialog shows completely. It cuts off longer text that it cannot wrap. */
+/**
+ * Maximum length in characters of a line that a dialog shows completely. It cuts off longer text that it cannot wrap.
+ */
 const lineLength = 60;
 /** Maximum number of lines for one key. */
 const maxLines = 20;

@@ -13,6 +13,7 @@ import type {
 } from '../../../capabilities/clusterChange';
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
 import type { ClusterSource } from '../../../capabilities/source';
+import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
 import { writerKey } from '../../../core/etcd/writerKey';
@@ -28,7 +29,8 @@ import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
 
 /**
- * Returns the cluster of a connection, after checking that its user may write the keys. Call it before the first question.
+ * Returns the cluster of a connection, after checking that its user may write the keys. Call it before the first
+ * question.
  * @throws EtcdscopeError as `requireWriteAccess` does.
  */
 export async function clusterToChange(
@@ -80,12 +82,16 @@ export interface AskOptions {
   readonly skipsDialog?: boolean;
   /** The first lines of the dialog. */
   readonly intro?: readonly string[];
-  /** Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog would cover the editor. */
+  /**
+   * Shows all changes in an editor. Returns the text of a notification that repeats the question, because a dialog
+   * would cover the editor.
+   */
   readonly preview?: (change: ChangeQuestion) => Promise<string>;
 }
 
 /**
- * Asks a question, and for the text that must be typed. Returns the change or the alternative that the user has confirmed.
+ * Asks a question, and for the text that must be typed. Returns the change or the alternative that the user has
+ * confirmed.
  * @param last One more choice. Enter chooses the first.
  */
 export async function confirmed<Question extends ChangeQuestion & { readonly alternatives?: readonly Question[] }>(
@@ -93,18 +99,20 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
   { skipsDialog = false, intro = [], preview }: AskOptions = {},
   last?: NoInfer<Question>,
 ): Promise<Question | undefined> {
-  const choices = [...(change.alternatives ?? []), change, ...(last ? [last] : [])];
+  const choices = presentItems([...(change.alternatives ?? []), change, last || undefined]);
   const labels = choices.map(({ confirmLabel }) => confirmLabel);
-  const lines = change.consequences.flatMap(({ title, items = [] }, index) => [
-    ...(index > 0 ? [`${title}:`] : []),
-    ...items.map(item => item.map(part => (typeof part === 'string' ? part : Object.values(part))).join('')),
-  ]);
+  const lines = change.consequences.flatMap(({ title, items = [] }, index) =>
+    presentItems([
+      index > 0 && `${title}:`,
+      ...items.map(item => item.map(part => (typeof part === 'string' ? part : Object.values(part))).join('')),
+    ]),
+  );
   const show = l10n.t('Show Changes');
   const options = { modal: true, detail: [...intro, ...lines].join('\n') };
   let answer =
     skipsDialog && !change.hasHazards
       ? change.confirmLabel
-      : await askWithFewButtons(change, options, [...labels, ...(preview ? [show] : [])]);
+      : await askWithFewButtons(change, options, presentItems([...labels, preview && show]));
   if (preview && answer === show) {
     answer = await showInformationMessage(await preview(change), ...labels);
   }
@@ -116,7 +124,10 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
 /** Beside Cancel. A native dialog with more buttons is hard to read. */
 const maxButtons = 3;
 
-/** Shows a dialog. If it has too many choices, only the default and the main one get a button, and a list has the others. */
+/**
+ * Shows a dialog. If it has too many choices, only the default and the main one get a button, and a list has the
+ * others.
+ */
 async function askWithFewButtons(
   { question, confirmLabel }: ChangeQuestion,
   options: { readonly modal: boolean; readonly detail: string },
@@ -185,8 +196,8 @@ export interface ChangeOptions extends AskOptions {
 export type Reported<Outcome> = Outcome & { readonly write: RecentWrite | undefined };
 
 /**
- * Asks, carries out a change, and says what was done, with a button that undoes it. Returns undefined if there is nothing to do, or if the user
- * declines.
+ * Asks, carries out a change, and says what was done, with a button that undoes it. Returns undefined if there is
+ * nothing to do, or if the user declines.
  * @throws EtcdscopeError `auth.permissionDenied` before the question, and whatever `apply` throws.
  */
 export async function confirmAndApply<Outcome extends ChangeOutcome>(
@@ -265,7 +276,10 @@ async function report(
   return write;
 }
 
-/** Reports what was done before the cluster stopped answering, with a button that continues. The command does not wait for the answer. */
+/**
+ * Reports what was done before the cluster stopped answering, with a button that continues. The command does not wait
+ * for the answer.
+ */
 async function offerRest(
   services: Services,
   cluster: ChangedCluster,

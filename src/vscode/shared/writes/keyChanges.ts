@@ -6,7 +6,10 @@ export interface KeyChange extends KeyRange {
   readonly connectionId: string;
   /** The argument of the command that deleted the keys, such as a tree item. */
   readonly calledOn?: unknown;
-  /** True if another client made the change, and a command of this window noticed it. Editors of deleted keys then stay open. */
+  /**
+   * True if another client made the change, and a command of this window noticed it. Editors of deleted keys then stay
+   * open.
+   */
   readonly isByOtherClient?: boolean;
 }
 

@@ -48,13 +48,18 @@ export class RecentWrites {
     this.mark(write);
   }
 
-  /** Offers what is left of a taken write, with the time of that write. As the last one, it does not prevent others from being undone. */
+  /**
+   * Offers what is left of a taken write, with the time of that write. As the last one, it does not prevent others from
+   * being undone.
+   */
   addRest(write: RecentWrite, rest: RecentWrite, place: 'first' | 'last'): void {
     this.writes.splice(place === 'last' ? 0 : this.writes.length, 0, rest);
     this.mark(rest, write);
   }
 
-  /** Returns the writes of a connection, the newest first, each with a number and its time in milliseconds since 1970. */
+  /**
+   * Returns the writes of a connection, the newest first, each with a number and its time in milliseconds since 1970.
+   */
   of(connectionId: string): readonly { readonly write: RecentWrite; readonly id: number; readonly at: number }[] {
     return this.writes.toReversed().flatMap(write => {
       const mark = write.connectionId === connectionId && this.marks.get(write);

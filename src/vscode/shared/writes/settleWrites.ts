@@ -1,6 +1,6 @@
 /**
- * Finds out what became of writes that the cluster did not confirm, for all commands: the store reports each of them. As soon as the cluster
- * responds again, the tree and the documents update, and the user can undo what was written.
+ * Finds out what became of writes that the cluster did not confirm, for all commands: the store reports each of them.
+ * As soon as the cluster responds again, the tree and the documents update, and the user can undo what was written.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,8 +25,8 @@ import type { RecentWrite } from './recentWrites';
 const pauseTime = 1000;
 const maxTime = 60 * 60_000;
 /**
- * Milliseconds for which a cluster that responds again can still carry out a write that it had received. etcd gives up after 5 s and two
- * elections (etcd-io/etcd, server/config/config.go, ReqTimeout).
+ * Milliseconds for which a cluster that responds again can still carry out a write that it had received. etcd gives up
+ * after 5 s and two elections (etcd-io/etcd, server/config/config.go, ReqTimeout).
  */
 const maxLate = 10_000;
 /** The number of deleted keys that show later whether the cluster still has the same history. */
@@ -36,8 +36,8 @@ const sampleSize = 10;
 const unsettled = new Set<Lost>();
 
 /**
- * Waits until the cluster can no longer carry out a write that it did not confirm. Undo would find nothing to take back, and the write would
- * follow it.
+ * Waits until the cluster can no longer carry out a write that it did not confirm. Undo would find nothing to take
+ * back, and the write would follow it.
  * @throws {EtcdscopeError} errors of reading while the cluster does not respond; `cancelled`.
  */
 export async function untilSettled(connectionId: string, store: EtcdReader): Promise<void> {

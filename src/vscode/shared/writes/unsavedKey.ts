@@ -8,8 +8,8 @@ import { showInformationMessage } from '../dialogs/dialogs';
 import { targetFromUri } from '../targets/keyUri';
 
 /**
- * Returns false, and says why, if the document of a key in these ranges has unsaved changes. A command that writes or removes the key would
- * lose them, or make the next save a conflict.
+ * Returns false, and says why, if the document of a key in these ranges has unsaved changes. A command that writes or
+ * removes the key would lose them, or make the next save a conflict.
  */
 export function isAllSaved(connectionId: string, ranges: readonly KeyRange[]): boolean {
   const unsaved = ranges.map(range => unsavedKey(connectionId, range)).find(key => key !== undefined);

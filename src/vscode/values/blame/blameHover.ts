@@ -1,4 +1,5 @@
 /** The hover at the end of a line, which lists every value of its field, and the commands of its links. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
@@ -11,6 +12,7 @@ import {
   whoText,
 } from '../../../capabilities/history/blame/blameTexts';
 import { utcSpanText } from '../../../capabilities/history/timeSpanTexts';
+import { presentItems } from '../../../core/base/collections';
 import { fieldEdit } from '../../../core/kubernetes/blame/fieldLines';
 import { fieldAt } from '../../../core/kubernetes/json';
 import { commands } from '../../../manifest/commands';
@@ -62,11 +64,11 @@ export async function blameHover(
     }
     appendPlainText(text, `${whoText(write)}, ${whenText(write, agoText)}`).appendMarkdown('  \n  ');
     const isOwn = timeline.periods[index]?.first.source.configuration.id === uri.authority;
-    const facts = [
+    const facts = presentItems([
       l10n.t('Revision {0}', revisionText(write.revision, write.isEstimate)),
-      ...(write.time && write.isExact ? [utcSpanText(write.time)] : []),
-      ...(isOwn ? [] : [l10n.t('from {0}', nameText(write.source))]),
-    ];
+      write.time && write.isExact && utcSpanText(write.time),
+      !isOwn && l10n.t('from {0}', nameText(write.source)),
+    ]);
     appendPlainText(text, facts.join(' · '));
     if (index > 0 || !isSaved) {
       link(l10n.t('Compare'), commands.compareField);

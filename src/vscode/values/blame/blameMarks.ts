@@ -17,7 +17,8 @@ import { type BlamedDocuments, type BlamedLine, blameLine, type ParsedFields } f
 const typingPause = 300;
 const maxLines = 5000;
 /** The widths of a writer's name and of the whole column, in characters. */
-const [maxName, columnWidth] = [17, 24];
+const maxName = 17;
+const columnWidth = 24;
 
 /** The color of the bar beside a line, by the maximum age in milliseconds. */
 const ages = [
@@ -119,13 +120,17 @@ export class BlameMarks extends DisposableOwner {
     this.drawings[kind].set(editor, drawing);
     const isLatest = () => this.drawings[kind].get(editor) === drawing;
     const { line } = selection.active;
-    // The first line is not marked, because it has the code lens. So opening a document parses nothing and reads no history.
+    // The first line is not marked, because it has the code lens. So opening a document parses nothing and reads no
+    // history.
     const isShown = kind === 'column' ? this.isWhole(document) : showsBlame() && selection.isEmpty && line > 0;
     const show = async (found: KeyStates | undefined, fields: ParsedFields | undefined) => {
-      const marks =
-        found && fields && isLatest()
-          ? await (kind === 'column' ? buildColumn(document, found, fields) : findEnd(document, found, fields, line))
-          : [];
+      const findMarks = async () => {
+        if (!found || !fields || !isLatest()) {
+          return [];
+        }
+        return kind === 'column' ? buildColumn(document, found, fields) : findEnd(document, found, fields, line);
+      };
+      const marks = await findMarks();
       if (isLatest()) {
         editor.setDecorations(this[kind], marks);
       }

@@ -55,10 +55,16 @@ interface Reading {
   last?: WrittenState | undefined;
 }
 
-/** The maximum number of cached documents, which can take a few megabytes each. It exceeds the number of visible editors. */
+/**
+ * The maximum number of cached documents, which can take a few megabytes each. It exceeds the number of visible
+ * editors.
+ */
 const maxDocuments = 32;
 
-/** Reads the history of documents when it is first needed, and keeps it until their keys or the open files change. Never connects. */
+/**
+ * Reads the history of documents when it is first needed, and keeps it until their keys or the open files change. Never
+ * connects.
+ */
 export class BlamedDocuments implements Disposable {
   private readonly disposables = new DisposableStore();
   private readonly readings = new LRUCache<string, Reading>({ max: maxDocuments });
@@ -114,8 +120,8 @@ export class BlamedDocuments implements Disposable {
   }
 
   /**
-   * Starts reading the last write. Until {@link onDidRead} fires, it returns the previous result, so that the lens does not disappear and
-   * move the text.
+   * Starts reading the last write. Until {@link onDidRead} fires, it returns the previous result, so that the lens does
+   * not disappear and move the text.
    */
   knownLastWrite(uri: vscode.Uri): WrittenState | undefined {
     void this.lastWrite(uri);

@@ -69,8 +69,8 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
 }
 
 /**
- * Returns the lens without waiting for the cluster. VS Code shows no lens until all providers have answered, not even the one that reports
- * an outage.
+ * Returns the lens without waiting for the cluster. VS Code shows no lens until all providers have answered, not even
+ * the one that reports an outage.
  */
 function lensOf(documents: BlamedDocuments, uri: vscode.Uri): vscode.CodeLens[] {
   const state = documents.knownLastWrite(uri);

@@ -1,8 +1,10 @@
 /** Completion, hovers and quick fixes for the fields of an object. None of them connects. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readDefinition, readNames } from '../../../capabilities/values';
 import { successorOf } from '../../../capabilities/values/reviewWrite';
+import { presentItems } from '../../../core/base/collections';
 import { type FieldShape, shapeOfKind } from '../../../core/kubernetes/editing/fieldShapes';
 import { type LinePart, ObjectText } from '../../../core/kubernetes/editing/objectText';
 import {
@@ -96,17 +98,17 @@ export async function provideFieldHover(
 function fieldText(name: string, field: FieldShape): vscode.MarkdownString {
   const { type, isRequired, values, description } = field;
   const isSimple = field.default !== undefined && typeof field.default !== 'object';
-  const facts = [
+  const facts = presentItems([
     shortened(type),
-    ...(isRequired ? [l10n.t('required')] : []),
-    ...(isSimple ? [l10n.t('default: {0}', valueText(field.default))] : []),
-  ];
-  const paragraphs = [
-    ...(values ? [l10n.t('Values: {0}', firstNames(values, maxListed, valueText))] : []),
-    ...(description
-      ? [description.length > maxDescription ? `${description.slice(0, maxDescription)}…` : description]
-      : []),
-  ];
+    isRequired && l10n.t('required'),
+    isSimple && l10n.t('default: {0}', valueText(field.default)),
+  ]);
+  const shortDescription =
+    description && description.length > maxDescription ? `${description.slice(0, maxDescription)}…` : description;
+  const paragraphs = presentItems([
+    values && l10n.t('Values: {0}', firstNames(values, maxListed, valueText)),
+    shortDescription || undefined,
+  ]);
   const text = new vscode.MarkdownString('**');
   appendPlainText(text, shortened(name)).appendMarkdown('** ');
   appendPlainText(text, facts.join(' · '));

@@ -10,8 +10,8 @@ import type { LoadedDocument } from '../opening/loadedDocument';
 import { type BaseRevision, isSameState, modificationTime } from '../saving/baseRevision';
 
 /**
- * Returns the key that a URI refers to; undefined for a path that is not a key, such as a folder, and for the empty key, which
- * etcd does not allow.
+ * Returns the key that a URI refers to; undefined for a path that is not a key, such as a folder, and for the empty
+ * key, which etcd does not allow.
  */
 export function findTarget(uri: vscode.Uri): DocumentTarget | undefined {
   try {
@@ -61,8 +61,8 @@ export function statOf(baseRevision: BaseRevision | undefined): vscode.FileStat 
 }
 
 /**
- * Returns what a file contains for everything except an editor: the text of a document if it represents the value, otherwise the
- * stored value. A hex dump only describes a value, so a copy of it on a disk would be useless.
+ * Returns what a file contains for everything except an editor: the text of a document if it represents the value,
+ * otherwise the stored value. A hex dump only describes a value, so a copy of it on a disk would be useless.
  */
 export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument): Uint8Array {
   const isRendered = rendered.form !== undefined || (rendered.isFormatted && !rendered.layers);
@@ -71,8 +71,8 @@ export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument)
 }
 
 /**
- * Returns true if an editor is waiting for this text. VS Code does not report who reads a file, but it shows the tab before it
- * reads, and an editor that has the latest text does not read it again.
+ * Returns true if an editor is waiting for this text. VS Code does not report who reads a file, but it shows the tab
+ * before it reads, and an editor that has the latest text does not read it again.
  */
 export function isReadByEditor(uri: vscode.Uri, baseRevision: BaseRevision, bases: DocumentStates): boolean {
   const id = uri.toString();

@@ -10,9 +10,9 @@ import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { hasEditor, urisOf } from '../openDocuments';
 
 /**
- * Returns the reader for a file that VS Code reads. VS Code also reads files without any user action, such as documents that it
- * restores after a reload, or a schema that a value refers to. So this only reconnects what the user had connected, and never
- * asks for a password.
+ * Returns the reader for a file that VS Code reads. VS Code also reads files without any user action, such as documents
+ * that it restores after a reload, or a schema that a value refers to. So this only reconnects what the user had
+ * connected, and never asks for a password.
  */
 export async function fileReader(connections: Connections, uri: vscode.Uri): Promise<KeyspaceReader> {
   const id = uri.authority;
@@ -38,9 +38,9 @@ async function connectWithoutAsking(connections: Connections, id: string): Promi
 }
 
 /**
- * Prevents connections that only a workspace requests. A workspace can include a folder of any cluster that the user has
- * configured, and VS Code reads it immediately. So opening such a workspace connects to nothing, and neither does anything else
- * before the user trusts the workspace.
+ * Prevents connections that only a workspace requests. A workspace can include a folder of any cluster that the user
+ * has configured, and VS Code reads it immediately. So opening such a workspace connects to nothing, and neither does
+ * anything else before the user trusts the workspace.
  * @throws vscode.FileSystemError for such a file, unless the user has connected its cluster.
  */
 export function requireConsent(connections: Pick<Connections, 'find'>, uri: vscode.Uri, isSave = false): void {
@@ -94,11 +94,13 @@ export async function offerToConnect(connections: Connections, connectionId: str
 }
 
 /**
- * Waits until the cluster of a tab is no longer disconnected or the tab is closed, and offers to connect whenever the tab is selected. A tab
- * that is restored in Restricted Mode waits for this, because VS Code shows a failed read as "an unexpected error".
+ * Waits until the cluster of a tab is no longer disconnected or the tab is closed, and offers to connect whenever the
+ * tab is selected. A tab that is restored in Restricted Mode waits for this, because VS Code shows a failed read as "an
+ * unexpected error".
  */
 export async function waitForConnection(connections: Connections, uri: vscode.Uri): Promise<void> {
-  const [id, disposables] = [uri.toString(), new DisposableStore()];
+  const id = uri.toString();
+  const disposables = new DisposableStore();
   const isWaiting = () => {
     const state = connections.find(uri.authority)?.state.kind;
     return hasEditor(id) && (state === 'disconnected' || state === 'connecting');

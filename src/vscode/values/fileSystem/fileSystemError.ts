@@ -15,9 +15,9 @@ import { findOpenDocument, hasEditor } from '../openDocuments';
 import { findTarget } from './fileOfKey';
 
 /**
- * Converts an error to one of VS Code's file system errors, whose code determines how VS Code handles it. VS Code shows the
- * message itself and renders links in it. Links are removed, because the message can contain keys, fields and responses of a
- * server.
+ * Converts an error to one of VS Code's file system errors, whose code determines how VS Code handles it. VS Code shows
+ * the message itself and renders links in it. Links are removed, because the message can contain keys, fields and
+ * responses of a server.
  */
 export function fileSystemError(
   error: unknown,
@@ -58,9 +58,9 @@ function objectSentence({ problems, line, column }: EditError): string {
 }
 
 /**
- * Explains a save that the user cancelled. VS Code reports every failed save, and an extension can neither prevent that nor close
- * the notification: it remains until the document is saved or reverted (microsoft/vscode, textFileSaveErrorHandler.ts). So the
- * message does not mention a revision, which could be outdated by then.
+ * Explains a save that the user cancelled. VS Code reports every failed save, and an extension can neither prevent that
+ * nor close the notification: it remains until the document is saved or reverted (microsoft/vscode,
+ * textFileSaveErrorHandler.ts). So the message does not mention a revision, which could be outdated by then.
  */
 function conflictSentence({ facts }: EtcdscopeError): string {
   const key = shortened(String(facts.key));
@@ -111,8 +111,8 @@ function editSentence({ facts }: EtcdscopeError): string | undefined {
 const offered = new Set<string>();
 
 /**
- * Explains why a document cannot be read if an editor is waiting for it, and offers to connect if that can help. VS Code's editor
- * does not show the reason: it reports "an unexpected error" and offers to try again.
+ * Explains why a document cannot be read if an editor is waiting for it, and offers to connect if that can help. VS
+ * Code's editor does not show the reason: it reports "an unexpected error" and offers to try again.
  */
 export async function explainUnreadable(
   connections: Connections,

@@ -123,7 +123,8 @@ export class FileWriter extends DisposableOwner {
 
   /**
    * Saving a document is a confirmation, but pasting a file into the Explorer is none.
-   * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable` and `requireSameCluster`.
+   * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable` and
+   * `requireSameCluster`.
    */
   private async confirmOnProduction({ connectionId, key }: KeyTarget): Promise<void> {
     const { connections } = this.services;
@@ -142,9 +143,9 @@ export class FileWriter extends DisposableOwner {
   }
 
   /**
-   * Saves through the current connection. If the cluster was replaced, tries again through the new connection, where the saver
-   * asks before it overwrites anything. This applies only to the text of a document: other writes do not ask the user, so they
-   * fail.
+   * Saves through the current connection. If the cluster was replaced, tries again through the new connection, where
+   * the saver asks before it overwrites anything. This applies only to the text of a document: other writes do not ask
+   * the user, so they fail.
    */
   private async save(request: SaveRequest): Promise<Pick<SavedText, 'result' | 'generation'>> {
     const { connections } = this.services;
@@ -177,8 +178,8 @@ export class FileWriter extends DisposableOwner {
   }
 
   /**
-   * Returns the origin of a text from an editor; undefined for any other content. Other extensions write files without an editor,
-   * and VS Code does not report the caller.
+   * Returns the origin of a text from an editor; undefined for any other content. Other extensions write files without
+   * an editor, and VS Code does not report the caller.
    */
   private originOf(id: string, content: Uint8Array): TextOrigin | undefined {
     const { bases } = this.parts;
@@ -199,14 +200,16 @@ export class FileWriter extends DisposableOwner {
     pendingKeys.delete(id);
     problems.clear(uri);
     if (result.kind === 'outdated') {
-      // VS Code associates the next stat with its own text. If that stat were the newer one, it would not load the newer text.
+      // VS Code associates the next stat with its own text. If that stat were the newer one, it would not load the
+      // newer text.
       this.statsAfterSave.put(id, statOf(bases.baseOf(id)));
       this.readAfterSave.add(id);
       return;
     }
     const document = await renderKey(target.connectionId, result.keyValue, forms.formOf(uri), this.services, target);
     const { rendered } = document;
-    // Comments, quotes and the order of fields are not part of an object. Bytes that the user wrote as hexadecimal can be text.
+    // Comments, quotes and the order of fields are not part of an object. Bytes that the user wrote as hexadecimal can
+    // be text.
     const isOtherwise = digestOfContent(rendered.content) !== digestOfContent(content);
     if (isFromDocument) {
       // The editor keeps the text that it wrote, even if the value is rendered differently from now on.
@@ -217,7 +220,8 @@ export class FileWriter extends DisposableOwner {
         ...toBaseRevision({ ...document, rendered: shown, generation }),
         // The user can continue to type before the document is reloaded. The next save must not revert what was merged.
         textValue: isOtherwise ? result.textValue : undefined,
-        // At the same revision, VS Code reloads only if the size differs. A merged `replicas: 3` is as long as `replicas: 2`.
+        // At the same revision, VS Code reloads only if the size differs. A merged `replicas: 3` is as long as
+        // `replicas: 2`.
         size: rendered.content.length + Number(isOtherwise),
         digest: digestOfContent(written),
       };
@@ -267,8 +271,9 @@ const timeToAsk = 5000;
 const maxStats = 100;
 
 /**
- * After a save, VS Code requests a stat and associates it with its own text. If that stat already described a newer value from a
- * different client, VS Code would never load that value. So the first stat after a save describes what was saved.
+ * After a save, VS Code requests a stat and associates it with its own text. If that stat already described a newer
+ * value from a different client, VS Code would never load that value. So the first stat after a save describes what was
+ * saved.
  */
 class StatsAfterSave {
   private readonly stats = new LRUCache<string, { readonly stat: FileStat; readonly until: number }>({ max: maxStats });
@@ -287,7 +292,9 @@ class StatsAfterSave {
 /** The number of fields that a message names. */
 const maxNamedFields = 3;
 
-/** Names the changed fields, so that Undo can say what it takes back. It has no values, because the journal stores it. */
+/**
+ * Names the changed fields, so that Undo can say what it takes back. It has no values, because the journal stores it.
+ */
 function savedSentence(
   key: Uint8Array,
   before: Uint8Array | undefined,

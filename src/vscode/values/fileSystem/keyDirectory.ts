@@ -12,8 +12,8 @@ const slash = 0x2f;
 const pageSize = 10_000;
 
 /**
- * Maximum number of entries. Reading a larger folder fails, because a truncated list would look complete. The tree shows all
- * keys.
+ * Maximum number of entries. Reading a larger folder fails, because a truncated list would look complete. The tree
+ * shows all keys.
  */
 const maxEntries = 100_000;
 
@@ -24,8 +24,8 @@ export interface DirectoryEntry {
 }
 
 /**
- * Returns true if the path is a folder. The root and the folder for keys without a leading slash always exist, any other folder
- * only while it contains keys.
+ * Returns true if the path is a folder. The root and the folder for keys without a leading slash always exist, any
+ * other folder only while it contains keys.
  */
 export async function isDirectory(reader: () => Promise<KeyspaceReader>, path: string): Promise<boolean> {
   if (path === '/' || path === '' || path === relativeFolder) {
@@ -36,7 +36,8 @@ export async function isDirectory(reader: () => Promise<KeyspaceReader>, path: s
 }
 
 /**
- * Returns the entries of a folder; undefined for a path that cannot be a folder. A key that is also a folder is listed as a file.
+ * Returns the entries of a folder; undefined for a path that cannot be a folder. A key that is also a folder is listed
+ * as a file.
  * @throws EtcdscopeError `key.tooMany` for a folder with more than 100,000 entries.
  */
 export async function readDirectory(

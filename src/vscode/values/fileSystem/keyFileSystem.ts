@@ -22,9 +22,9 @@ import type { LoadedFileSystem } from './lazyFileSystem';
 const maxUnavailable = 100;
 
 /**
- * Provides every key as a file with the scheme `etcd:`. Modification times are derived from `mod_revision`, never from a clock,
- * so that VS Code detects newer content exactly. DocumentStates and DocumentSaver handle the conflicts that VS Code cannot
- * detect.
+ * Provides every key as a file with the scheme `etcd:`. Modification times are derived from `mod_revision`, never from
+ * a clock, so that VS Code detects newer content exactly. DocumentStates and DocumentSaver handle the conflicts that VS
+ * Code cannot detect.
  */
 export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   private readonly writer: FileWriter;
@@ -203,14 +203,17 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
     task: () => Promise<T>,
     didFail?: (failure: vscode.FileSystemError, error: unknown) => void,
   ): Promise<T> {
-    const [document, isSave] = [findOpenDocument(uri.toString()), this.parts.bases.isBeingSaved(uri.toString())];
+    const document = findOpenDocument(uri.toString());
+    const isSave = this.parts.bases.isBeingSaved(uri.toString());
     if (!vscode.workspace.isTrusted && !document) {
       await waitForConnection(this.services.connections, uri);
     } else if (!vscode.workspace.isTrusted && document?.isDirty && hasEditor(uri.toString())) {
       // Closing a tab with unsaved text reads the key, so this ends with the message.
       const offer = offerToConnect(this.services.connections, uri.authority);
       // A save that waits would write its text much later, when the user connects for a different reason.
-      await (isSave ? undefined : offer);
+      if (!isSave) {
+        await offer;
+      }
     }
     requireConsent(this.services.connections, uri, isSave);
     try {
@@ -243,8 +246,8 @@ function refusedOperation(): vscode.FileSystemError {
 }
 
 /**
- * Ignores a missing permission. A user can have permissions for the keys in a folder, but not for the key with the name of the
- * folder.
+ * Ignores a missing permission. A user can have permissions for the keys in a folder, but not for the key with the name
+ * of the folder.
  */
 function ignoreRefusal(error: unknown): undefined {
   throwUnless(error, 'auth.permissionDenied');
@@ -254,8 +257,8 @@ function ignoreRefusal(error: unknown): undefined {
 const maxFolders = 100;
 
 /**
- * Remembers folders that could not be read, because their cluster was not connected or did not respond. VS Code shows them as empty until it
- * learns of a new file in them. Never connects.
+ * Remembers folders that could not be read, because their cluster was not connected or did not respond. VS Code shows
+ * them as empty until it learns of a new file in them. Never connects.
  */
 class UnreadFolders extends DisposableOwner {
   private readonly folders = new LRUCache<string, vscode.Uri>({ max: maxFolders });

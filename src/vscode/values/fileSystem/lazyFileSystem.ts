@@ -4,7 +4,10 @@ import type { Disposable } from '../../../core/base/disposable';
 /** The file system that handles VS Code's calls. {@link LazyFileSystem} reports its changes. */
 export type LoadedFileSystem = Omit<Required<vscode.FileSystemProvider>, 'onDidChangeFile' | 'watch'>;
 
-/** The file system provider that is registered on activation. It loads the actual file system when VS Code first uses it. */
+/**
+ * The file system provider that is registered on activation. It loads the actual file system when VS Code first uses
+ * it.
+ */
 export class LazyFileSystem implements vscode.FileSystemProvider, Disposable {
   private readonly changes = new vscode.EventEmitter<vscode.FileChangeEvent[]>();
 
@@ -20,7 +23,10 @@ export class LazyFileSystem implements vscode.FileSystemProvider, Disposable {
     this.changes.fire(changes);
   }
 
-  /** Does nothing: VS Code is notified of changes to all open documents, regardless of what it watches, see visibleKeys.ts. */
+  /**
+   * Does nothing: VS Code is notified of changes to all open documents, regardless of what it watches, see
+   * visibleKeys.ts.
+   */
   watch(): Disposable {
     return { dispose: () => undefined };
   }

@@ -9,15 +9,16 @@ interface Run<T> {
 const timeLeft = 300;
 
 /**
- * Milliseconds after a read within which the corresponding stat arrives. If the stat were newer than the text, VS Code would
- * treat the text as up to date and never read it again.
+ * Milliseconds after a read within which the corresponding stat arrives. If the stat were newer than the text, VS Code
+ * would treat the text as up to date and never read it again.
  */
 const timeToStat = 50;
 
 /**
- * Shares one result between a stat and the corresponding read of the content, whether VS Code requests them at the same time or
- * one after the other. Any other stat reads the key again, so a result is never more than a moment old. A save is checked against
- * the revision of the text that was shown, so this delay can cause an unnecessary question, but no data loss.
+ * Shares one result between a stat and the corresponding read of the content, whether VS Code requests them at the same
+ * time or one after the other. Any other stat reads the key again, so a result is never more than a moment old. A save
+ * is checked against the revision of the text that was shown, so this delay can cause an unnecessary question, but no
+ * data loss.
  */
 export class PairedReads<T> {
   private readonly runs = new Map<string, Run<T>>();

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import { durationText, shortened } from '../../../report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 
@@ -8,7 +9,8 @@ import { appendPlainText } from '../../shared/dialogs/inertText';
 const maxLines = 300;
 /** Maximum number of characters of base64: a chain of a few certificates. */
 const maxEncoded = 64 * 1024;
-const [begin, end] = ['-----BEGIN CERTIFICATE-----', '-----END CERTIFICATE-----'];
+const begin = '-----BEGIN CERTIFICATE-----';
+const end = '-----END CERTIFICATE-----';
 /** `-----BEGIN CERTI` in base64: the values of `tls.crt` and `ca.crt` in a Secret. */
 const encoded = /LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS[A-Za-z0-9+/]*={0,2}/;
 
@@ -57,15 +59,16 @@ function parsed(pem: string): X509Certificate | undefined {
 }
 
 function textOf({ subject, issuer, subjectAltName, validFrom, validTo, ca }: X509Certificate, now: number) {
-  const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
+  const from = Date.parse(validFrom);
+  const to = Date.parse(validTo);
   const validity = describeValidity(from, to, now);
-  const lines = [
+  const lines = presentItems([
     validity,
     l10n.t('Subject: {0}', oneLine(subject)),
-    ...(subjectAltName ? [l10n.t('Names: {0}', oneLine(subjectAltName))] : []),
+    subjectAltName ? l10n.t('Names: {0}', oneLine(subjectAltName)) : undefined,
     l10n.t('Issuer: {0}', oneLine(issuer)),
-    ...(ca ? [l10n.t('It can sign other certificates.')] : []),
-  ];
+    ca && l10n.t('It can sign other certificates.'),
+  ]);
   const text = new vscode.MarkdownString('', true);
   text.appendMarkdown(to < now || from > now ? '$(error) ' : '$(verified) ');
   for (const [index, line] of lines.entries()) {

@@ -1,6 +1,6 @@
 /**
- * Explains once that VS Code's chat reads editors. An extension cannot exclude its documents from the chat: VS Code adds the
- * selection of an editor to the next prompt, and often the whole file (vscode, chatImplicitContext.ts).
+ * Explains once that VS Code's chat reads editors. An extension cannot exclude its documents from the chat: VS Code
+ * adds the selection of an editor to the next prompt, and often the whole file (vscode, chatImplicitContext.ts).
  */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';

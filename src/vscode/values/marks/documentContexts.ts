@@ -12,8 +12,8 @@ import type { EditPermissions } from '../saving/editPermissions';
 type Group = readonly [key: ContextKey, belongs: (facts: DocumentFacts, uri: vscode.Uri) => boolean];
 
 /**
- * Lists the open documents that each command applies to, so that the title of an editor offers the commands for its own document
- * and not those for the active one.
+ * Lists the open documents that each command applies to, so that the title of an editor offers the commands for its own
+ * document and not those for the active one.
  */
 export function keepDocumentContexts(bases: DocumentStates, permissions: EditPermissions): Disposable {
   const groups: readonly Group[] = [

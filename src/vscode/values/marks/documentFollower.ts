@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isInRange } from '../../../core/keyspace/partition';
@@ -15,7 +16,10 @@ import { isLeaseGone } from '../saving/askToReplace';
 import type { BaseRevision } from '../saving/baseRevision';
 import { watchVisibleKeys } from './visibleKeys';
 
-/** Updates open documents after writes from this window and, while the documents are visible, after writes from other clients. */
+/**
+ * Updates open documents after writes from this window and, while the documents are visible, after writes from other
+ * clients.
+ */
 export function followKeys(services: Services, fileSystem: KeyFileSystem, bases: DocumentStates): Disposable {
   const disposables = new DisposableStore();
   const { connections, keyChanges, log } = services;
@@ -96,7 +100,10 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
   return disposables;
 }
 
-/** Opens the visible tabs again that show an error because the cluster was not available. VS Code itself retries only hidden tabs. */
+/**
+ * Opens the visible tabs again that show an error because the cluster was not available. VS Code itself retries only
+ * hidden tabs.
+ */
 function reopenUnavailable(fileSystem: KeyFileSystem, { configuration: { id }, state, condition }: Connection): void {
   if (state.kind !== 'connected' || condition?.outage) {
     return;
@@ -129,7 +136,10 @@ async function detectExternalChange(
   return { kind: isExpired ? 'expired' : 'deleted' };
 }
 
-/** Returns the events for VS Code, which marks a document as deleted, or removes the mark, only after the matching event. */
+/**
+ * Returns the events for VS Code, which marks a document as deleted, or removes the mark, only after the matching
+ * event.
+ */
 function changesOf(
   uri: vscode.Uri,
   current: KeyValue | undefined,
@@ -141,13 +151,16 @@ function changesOf(
   }
   const wasDeleted = earlierExternalChange?.kind === 'deleted' || earlierExternalChange?.kind === 'expired';
   const isCreated = wasDeleted || (externalChange && current.version === 1n);
-  return [
-    ...(isCreated ? [{ type: vscode.FileChangeType.Created, uri }] : []),
-    ...(externalChange ? [{ type: vscode.FileChangeType.Changed, uri }] : []),
-  ];
+  return presentItems([
+    isCreated && { type: vscode.FileChangeType.Created, uri },
+    externalChange && { type: vscode.FileChangeType.Changed, uri },
+  ]);
 }
 
-/** Closes the editors of a key that this window deleted, as VS Code does for files. Editors with unsaved changes stay open. */
+/**
+ * Closes the editors of a key that this window deleted, as VS Code does for files. Editors with unsaved changes stay
+ * open.
+ */
 async function closeEditors(uri: vscode.Uri): Promise<void> {
   const tabs = vscode.window.tabGroups.all.flatMap(group => group.tabs);
   const closing = tabs.filter(

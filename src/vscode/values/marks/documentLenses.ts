@@ -3,6 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasEncodedData } from '../../../capabilities/values/documentFormat';
+import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
 import { hasEntries } from '../../../core/kubernetes/dataEntries';
@@ -22,7 +23,10 @@ const compareWithSaved = 'workbench.files.action.compareWithSaved';
 
 const firstLine = new vscode.Range(0, 0, 0, 0);
 
-/** Returns the external change that the document does not show itself. Without unsaved changes, a newer value replaces the text. */
+/**
+ * Returns the external change that the document does not show itself. Without unsaved changes, a newer value replaces
+ * the text.
+ */
 export function unshownExternalChange(
   bases: DocumentStates,
   { uri, isDirty }: vscode.TextDocument,
@@ -33,8 +37,8 @@ export function unshownExternalChange(
 }
 
 /**
- * Returns why the keys of a connection can currently be neither read nor written. Undefined for a cluster that is available or
- * was disconnected.
+ * Returns why the keys of a connection can currently be neither read nor written. Undefined for a cluster that is
+ * available or was disconnected.
  */
 export function outageOf(connection: Connection | undefined): EtcdscopeError | undefined {
   const { condition, state } = connection ?? {};
@@ -47,22 +51,20 @@ export function showLenses(connections: Connections, bases: DocumentStates): Dis
     registerLenses([connections.onDidChangeCondition, connections.onDidChangeState, bases.onDidChange], document => {
       const externalChange = unshownExternalChange(bases, document);
       const outage = outageOf(connections.find(document.uri.authority));
-      return [
-        ...(externalChange
-          ? [new vscode.CodeLens(firstLine, commandForExternalChange(document.uri, externalChange))]
-          : []),
-        ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
+      return presentItems([
+        externalChange && new vscode.CodeLens(firstLine, commandForExternalChange(document.uri, externalChange)),
+        outage && new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage)),
         ...lensesOfFile(connections, document.uri),
         ...lensesOfRevision(connections, document.uri),
         ...lensesOfData(bases, document),
-      ];
+      ]);
     }),
   );
 }
 
 /**
- * Updates the condition of all clusters whose keys are visible, so that users notice an outage before they edit. Includes tabs
- * that show an error instead of a key.
+ * Updates the condition of all clusters whose keys are visible, so that users notice an outage before they edit.
+ * Includes tabs that show an error instead of a key.
  */
 function followVisibleDocuments(connections: Connections): Disposable {
   const disposables = new DisposableStore();
@@ -121,7 +123,9 @@ function commandForOutage(connectionId: string, { code }: EtcdscopeError): vscod
   };
 }
 
-/** Marks a document that can be taken for one of a connected cluster. A narrow window hides the entry in the status bar. */
+/**
+ * Marks a document that can be taken for one of a connected cluster. A narrow window hides the entry in the status bar.
+ */
 function lensesOfFile(connections: Connections, uri: vscode.Uri): readonly vscode.CodeLens[] {
   const title = `$(archive)\u00a0${l10n.t('From a file, not from the live cluster')}`;
   return connections.find(uri.authority)?.configuration.file && connections.all.some(({ source }) => source?.store)
@@ -151,8 +155,8 @@ function lensesOfData(bases: DocumentStates, document: vscode.TextDocument): rea
   }
   const { range } = document.lineAt(document.positionAt(data.index));
   const lens = (title: string, command: string) => new vscode.CodeLens(range, { title, command, arguments: [uri] });
-  return [
-    ...(hasEncodedData(facts) ? [lens(l10n.t('Show Decoded Data'), commands.showDecodedData)] : []),
-    ...(facts.form ? [lens(l10n.t('Edit Entry…'), commands.editEntry)] : []),
-  ];
+  return presentItems([
+    hasEncodedData(facts) && lens(l10n.t('Show Decoded Data'), commands.showDecodedData),
+    facts.form && lens(l10n.t('Edit Entry…'), commands.editEntry),
+  ]);
 }

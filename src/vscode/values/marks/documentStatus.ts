@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { leaseText } from '../../../core/base/keyValue';
@@ -46,12 +47,12 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
     const warning = isProduction || externalChange || isBaseUnknown ? 'warning' : undefined;
     item.show({
       icon: connection?.configuration.file ? 'archive' : 'server-environment',
-      text: [
+      text: presentItems([
         textOf(document.uri, connection, knownFacts, isPermitted),
-        ...(externalChange ? [externalChangeText(externalChange)] : []),
-        ...(isBaseUnknown && !externalChange ? [l10n.t('May Be Outdated')] : []),
-        ...(outage ? [outageText(outage)] : []),
-      ].join(' · '),
+        externalChange && externalChangeText(externalChange),
+        isBaseUnknown && !externalChange && l10n.t('May Be Outdated'),
+        outage && outageText(outage),
+      ]).join(' · '),
       tooltip: tooltipOf(connection, knownFacts, { uri: document.uri, isPermitted, externalChange }),
       command: revealCommand(document.uri),
       background: outage ? 'error' : warning,
@@ -74,8 +75,8 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
 }
 
 /**
- * Names the cluster in the tooltips of tabs. The label of a file, which VS Code shows there and next to equal names of tabs, only
- * has the id of the connection (`resourceLabelFormatters` in package.json).
+ * Names the cluster in the tooltips of tabs. The label of a file, which VS Code shows there and next to equal names of
+ * tabs, only has the id of the connection (`resourceLabelFormatters` in package.json).
  */
 export function nameClusterOfTabs(connections: Connections): Disposable {
   const changes = new vscode.EventEmitter<undefined>();
@@ -224,27 +225,35 @@ function tooltipOf(
   const lines: string[] = [];
   if (connection) {
     const { name, production } = connection.configuration;
-    const marks = [
-      ...(production ? [l10n.t('production')] : []),
-      ...(isReadOnly(connection) ? [readOnlyText(connection)] : []),
-    ];
+    const marks = presentItems([
+      production && l10n.t('production'),
+      isReadOnly(connection) && readOnlyText(connection),
+    ]);
     lines.push([`${name} (${placeOf(connection.configuration)})`, ...marks].join(', '));
   }
   if (facts?.keyValue) {
     const { createRevision, modRevision, version, lease } = facts.keyValue;
-    lines.push(
-      // The write-ahead log can begin after the key was created.
-      ...(version === 0n && !isKine(connection) ? [] : [l10n.t('Created at revision {0}', numberText(createRevision))]),
-      l10n.t('Changed at revision {0}', numberText(modRevision)),
-      ...(externalChange?.kind === 'changed' && !externalChange.isRestored
-        ? [l10n.t('Changed at revision {0} in the meantime', numberText(externalChange.revision))]
-        : []),
-      ...(version === 0n ? [] : [l10n.t('Version {0}', numberText(version))]),
-      ...(isKine(connection) ? [] : [lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease))]),
-      sizeText(facts.size),
-      ...(facts.managedFields === 'hidden' ? [l10n.t('managedFields are hidden')] : []),
-      ...(isReadOnly(connection) ? [] : [editingText(facts, context)]),
-    );
+    // The write-ahead log can begin after the key was created.
+    if (!(version === 0n && !isKine(connection))) {
+      lines.push(l10n.t('Created at revision {0}', numberText(createRevision)));
+    }
+    lines.push(l10n.t('Changed at revision {0}', numberText(modRevision)));
+    if (externalChange?.kind === 'changed' && !externalChange.isRestored) {
+      lines.push(l10n.t('Changed at revision {0} in the meantime', numberText(externalChange.revision)));
+    }
+    if (version !== 0n) {
+      lines.push(l10n.t('Version {0}', numberText(version)));
+    }
+    if (!isKine(connection)) {
+      lines.push(lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease)));
+    }
+    lines.push(sizeText(facts.size));
+    if (facts.managedFields === 'hidden') {
+      lines.push(l10n.t('managedFields are hidden'));
+    }
+    if (!isReadOnly(connection)) {
+      lines.push(editingText(facts, context));
+    }
   }
   return lines.join('\n');
 }

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
+import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { commands } from '../../../manifest/commands';
@@ -20,8 +21,8 @@ const priority = 102;
 const firstLine = new vscode.Range(0, 0, 0, 0);
 
 /**
- * Marks documents whose values are encrypted at rest. A code lens and a status bar item show which key decrypted the value, or
- * offer what is required to decrypt it. For a Secret that is not encrypted, both show a warning.
+ * Marks documents whose values are encrypted at rest. A code lens and a status bar item show which key decrypted the
+ * value, or offer what is required to decrypt it. For a Secret that is not encrypted, both show a warning.
  */
 export function markProtection(bases: DocumentStates, permissions: EditPermissions): Disposable {
   const disposables = new DisposableStore();
@@ -100,19 +101,16 @@ function tooltipOf(protection: Protection): string {
   if (protection.kind === 'locked') {
     return [l10n.t('Encrypted at rest by {0}, not decrypted', names), l10n.t('Click to show the raw bytes')].join('\n');
   }
-  return [
+  return presentItems([
     l10n.t('Encrypted at rest by {0}, decrypted on this machine', names),
-    ...(protection.isAuthenticated ? [] : [l10n.t('AES-CBC does not detect modified values')]),
-    ...(protection.isStale
-      ? [
-          protection.writesPlain
-            ? l10n.t('The API server now stores this resource as plaintext')
-            : l10n.t('The API server now encrypts with a different key'),
-        ]
-      : []),
+    !protection.isAuthenticated && l10n.t('AES-CBC does not detect modified values'),
+    protection.isStale &&
+      (protection.writesPlain
+        ? l10n.t('The API server now stores this resource as plaintext')
+        : l10n.t('The API server now encrypts with a different key')),
     savingText(protection),
     l10n.t('Click to show the raw bytes'),
-  ].join('\n');
+  ]).join('\n');
 }
 
 function savingText({ canSeal, writesPlain }: Protection & { readonly kind: 'opened' }): string {
@@ -135,7 +133,7 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
       command: commands.editDecryptedValue,
       arguments: [uri],
     };
-    return [lens({ ...bytes, title, tooltip: tooltipOf(protection) }), ...(needsPermission ? [lens(edit)] : [])];
+    return presentItems([lens({ ...bytes, title, tooltip: tooltipOf(protection) }), needsPermission && lens(edit)]);
   }
   const { error, provider, version, keyName } = protection;
   const needsPlugin = provider === 'kms' && version === 'v2';
@@ -150,7 +148,7 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
     command: commands.setKmsPlugin,
     arguments: [{ connectionId, plugin: keyName }],
   };
-  return [...(needsFile ? [chooseFile] : []), ...(needsPlugin ? [setPlugin] : []), bytes].map(lens);
+  return presentItems([needsFile && chooseFile, needsPlugin && setPlugin, bytes]).map(lens);
 }
 
 function describeDecryption(protection: Extract<Protection, { kind: 'opened' }>): string {

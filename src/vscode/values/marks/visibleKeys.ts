@@ -10,8 +10,8 @@ import { isKeyDocument } from '../openDocuments';
 const maxWatched = 16;
 
 /**
- * Watches the keys that editors show, with a single watch for all documents of a key. VS Code also calls `watch` of the file
- * system, but for a folder of the workspace it requests everything in it: all writes of a cluster.
+ * Watches the keys that editors show, with a single watch for all documents of a key. VS Code also calls `watch` of the
+ * file system, but for a folder of the workspace it requests everything in it: all writes of a cluster.
  * @param didChange Called after a change, and whenever there may have been one.
  */
 export function watchVisibleKeys(

@@ -11,14 +11,15 @@ import { hasAutoSave } from '../saving/automaticSaves';
 import type { DocumentFacts, DocumentLanguage } from './loadedDocument';
 
 /**
- * The language of text that is not a known type of file. Its defaults in package.json prevent VS Code from adding a final newline
- * and trimming spaces on save, regardless of the user's settings for files: programs expect `5000`, not `5000\n`.
+ * The language of text that is not a known type of file. Its defaults in package.json prevent VS Code from adding a
+ * final newline and trimming spaces on save, regardless of the user's settings for files: programs expect `5000`, not
+ * `5000\n`.
  */
 const valueLanguage = 'etcd-value';
 
 /**
- * The languages of documents that contain secrets. VS Code suggests words from all open documents of the same language, so
- * passwords require a language that no other document has.
+ * The languages of documents that contain secrets. VS Code suggests words from all open documents of the same language,
+ * so passwords require a language that no other document has.
  */
 export const secretLanguages = {
   yaml: 'etcd-secret-yaml',
@@ -78,9 +79,9 @@ function languageOf(facts: DocumentFacts, document: vscode.TextDocument): GivenL
 }
 
 /**
- * Returns one of our languages, whose defaults turn Auto Save off; undefined if it is off already. VS Code has no such setting for a file
- * system, and shows every refused save as an error. It restores unsaved text before the extension runs, so package.json also gives the
- * paths of Kubernetes objects such a language.
+ * Returns one of our languages, whose defaults turn Auto Save off; undefined if it is off already. VS Code has no such
+ * setting for a file system, and shows every refused save as an error. It restores unsaved text before the extension
+ * runs, so package.json also gives the paths of Kubernetes objects such a language.
  */
 function languageWithoutAutoSave(uri: vscode.Uri, languageId: string): GivenLanguage | undefined {
   if (languageId.startsWith('etcd-') || !hasAutoSave({ uri, languageId })) {
@@ -90,8 +91,8 @@ function languageWithoutAutoSave(uri: vscode.Uri, languageId: string): GivenLang
 }
 
 /**
- * Returns the language of a text whose format is unknown; undefined to keep the one that VS Code has found by the name of the key. A
- * value with a single line is not a file, regardless of its name.
+ * Returns the language of a text whose format is unknown; undefined to keep the one that VS Code has found by the name
+ * of the key. A value with a single line is not a file, regardless of its name.
  */
 function languageOfText(document: vscode.TextDocument): GuessedLanguage | typeof valueLanguage | undefined {
   if (!['plaintext', valueLanguage].includes(document.languageId) && document.lineCount > 1) {

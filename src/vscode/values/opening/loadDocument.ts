@@ -30,8 +30,8 @@ import { renderDataEntry } from './renderDataEntry';
 import { renderValue, withoutManyBrackets } from './renderDocument';
 
 /**
- * Renders the value of a key as a document, in its default form or in the format that its URI specifies. An encrypted value is
- * decrypted if possible.
+ * Renders the value of a key as a document, in its default form or in the format that its URI specifies. An encrypted
+ * value is decrypted if possible.
  */
 export async function renderKey(
   connectionId: string,
@@ -92,7 +92,10 @@ export interface DocumentSources extends Pick<Services, 'atRest' | 'connections'
   readonly forms: ObjectForms;
 }
 
-/** Reads the document of a URI, and connects first if necessary. Undefined for a key that neither exists nor is being created. */
+/**
+ * Reads the document of a URI, and connects first if necessary. Undefined for a key that neither exists nor is being
+ * created.
+ */
 export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): Promise<LoadedDocument | undefined> {
   const { connections, forms } = sources;
   const { connectionId, key, revision, format, entry } = targetFromUri(uri);
@@ -119,10 +122,10 @@ export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): P
 }
 
 /**
- * Returns the value that a single member has, for an editor that would otherwise show nothing. While the quorum is lost, a code
- * lens reports that the value may be outdated, see documentLenses.ts.
- * @throws `error` if the read did not fail for lack of a quorum, or if it is for anything else than a new editor: an open document
- * may show a newer value, and a copy would not show that it is outdated.
+ * Returns the value that a single member has, for an editor that would otherwise show nothing. While the quorum is
+ * lost, a code lens reports that the value may be outdated, see documentLenses.ts.
+ * @throws `error` if the read did not fail for lack of a quorum, or if it is for anything else than a new editor: an
+ * open document may show a newer value, and a copy would not show that it is outdated.
  */
 async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, error: unknown): Promise<KeyValue> {
   const { connectionId, key, revision } = targetFromUri(uri);
@@ -142,8 +145,9 @@ async function readWithoutQuorum(uri: vscode.Uri, connections: Connections, erro
 }
 
 /**
- * Returns the document of a new key. At a key where an API server would store an object, the user is about to write one. A Secret is marked
- * as such from the beginning, so that no other extension suggests or collects what the user types.
+ * Returns the document of a new key. At a key where an API server would store an object, the user is about to write
+ * one. A Secret is marked as such from the beginning, so that no other extension suggests or collects what the user
+ * types.
  */
 export async function newDocument(
   key: Uint8Array,
@@ -171,7 +175,10 @@ export async function newDocument(
   };
 }
 
-/** Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the text. */
+/**
+ * Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the
+ * text.
+ */
 function renderMessage(message: MessageText, messageType: MessageType, form: ObjectForm): RenderedValue {
   const { text, lostField, mayBePacked } = message;
   const comment = describeMessage(message, messageType);

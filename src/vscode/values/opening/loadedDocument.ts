@@ -7,8 +7,8 @@ import type { binaryLanguage } from '../../../manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 
 /**
- * The languages that rendered values can have. `etcd-binary` is for text that only describes the bytes of a value, such as a hex
- * dump: it has no brackets, links or words.
+ * The languages that rendered values can have. `etcd-binary` is for text that only describes the bytes of a value, such
+ * as a hex dump: it has no brackets, links or words.
  */
 export type DocumentLanguage = 'yaml' | 'json' | typeof binaryLanguage;
 

@@ -1,6 +1,7 @@
 /**
- * VS Code creates a decoration for each bracket in the visible lines, in every language, at least until a document has its final one
- * (ColorizedBracketPairsDecorationProvider). Their time grows faster than their number: 80,000 block a window for several seconds.
+ * VS Code creates a decoration for each bracket in the visible lines, in every language, at least until a document has
+ * its final one (ColorizedBracketPairsDecorationProvider). Their time grows faster than their number: 80,000 block a
+ * window for several seconds.
  */
 const maxBrackets = 50_000;
 /** About as many lines as an editor shows at once. */

@@ -14,9 +14,9 @@ const maxDocuments = 200;
 export type ChosenForm = Partial<Omit<ObjectForm, 'language'>>;
 
 /**
- * Determines in which form documents show values: that of the settings, unless the user chose to show or hide the managedFields
- * of a document, or to edit its bytes. This choice belongs to the window and not to the URI, so that a key has a single document
- * that can be edited. The form is kept with the text (Edition), and a save uses it.
+ * Determines in which form documents show values: that of the settings, unless the user chose to show or hide the
+ * managedFields of a document, or to edit its bytes. This choice belongs to the window and not to the URI, so that a
+ * key has a single document that can be edited. The form is kept with the text (Edition), and a save uses it.
  */
 export class ObjectForms {
   /** By the URI of the key's own document. */
@@ -37,7 +37,9 @@ export class ObjectForms {
   }
 }
 
-/** Returns the same ID for earlier revisions and other formats of a key, because they are compared with its document. */
+/**
+ * Returns the same ID for earlier revisions and other formats of a key, because they are compared with its document.
+ */
 function idOf(uri: vscode.Uri): string {
   return uri.with({ query: '' }).toString();
 }
@@ -54,8 +56,8 @@ export function toggleManagedFields(
 }
 
 /**
- * Shows a document in another form. Returns false for a document with unsaved changes, which remains the same, because it would have to
- * be reloaded.
+ * Shows a document in another form. Returns false for a document with unsaved changes, which remains the same, because
+ * it would have to be reloaded.
  */
 export function chooseForm({ forms, fileSystem }: FormParts, uri: vscode.Uri, form: ChosenForm): boolean {
   if (findOpenDocument(idOf(uri))?.isDirty) {

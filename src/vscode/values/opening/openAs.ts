@@ -7,6 +7,7 @@ import {
   hasEncodedData,
   isEditableAsBytes,
 } from '../../../capabilities/values/documentFormat';
+import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { layersText } from '../../../core/kubernetes/layers/layer';
@@ -86,15 +87,15 @@ async function listFormats(services: Services, parts: FormParts, target: KeyTarg
   const usualFormat = canFormat && !isStored ? 'json' : chooseOwnFormat(mode, decoded, language);
   const own = message ? undefined : usualFormat;
   const isBinary = revision === undefined && isEditableAsBytes(decoded);
-  const items = [
-    ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
+  const items = presentItems([
+    message && { label: type.name, description: l10n.t('the key itself'), form: {} },
     ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
-    ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes)) ? [messageItem()] : []),
+    (message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes))) && messageItem(),
     ...(isBinary ? binaryItems() : []),
-    ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
-    ...(canFormat && !content.layers ? [formattingItem(isStored === true)] : []),
-    ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
-  ];
+    content.layers && revision === undefined && layersItem(layersText(content.layers), isStored === true),
+    canFormat && !content.layers && formattingItem(isStored === true),
+    hasEncodedData(decoded) && decodedDataItem(),
+  ]);
   return { items, uri, decoded, etcdPrefixes, isStored, isBinary };
 }
 

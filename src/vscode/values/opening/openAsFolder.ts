@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { emptyBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { folderFromPrefix } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { keyScheme } from '../../../manifest/ids';
@@ -39,7 +40,9 @@ export async function openAsFolder(services: DocumentServices, row: unknown): Pr
   if (!(await isConfirmed(folders))) {
     return;
   }
-  const name = [...(prefix.length > 0 ? [keyText(prefix)] : []), connectionName].map(shortened).join(' · ');
+  const name = presentItems([prefix.length > 0 && keyText(prefix), connectionName])
+    .map(shortened)
+    .join(' · ');
   if (!vscode.workspace.workspaceFile) {
     await rememberFolder(services, uri);
   }
@@ -47,22 +50,17 @@ export async function openAsFolder(services: DocumentServices, row: unknown): Pr
 }
 
 /**
- * Says what VS Code does with such a folder. It searches only folders on a disk: microsoft/vscode#59921 and #73524 are about the API that
- * is missing.
+ * Says what VS Code does with such a folder. It searches only folders on a disk: microsoft/vscode#59921 and #73524 are
+ * about the API that is missing.
  */
 async function isConfirmed(folders: readonly vscode.WorkspaceFolder[]): Promise<boolean> {
-  const notes = [
-    ...(vscode.workspace.workspaceFile
-      ? []
-      : [l10n.t('The window reloads, with a new workspace, and connects again.')]),
-    ...(folders.some(({ uri }) => uri.scheme !== keyScheme)
-      ? []
-      : [
-          l10n.t(
-            'Search in Files and Go to File do not find keys, and never end if there is no other folder. Use Search Values and Search Keys in the etcd view, or open a local folder first.',
-          ),
-        ]),
-  ];
+  const notes = presentItems([
+    !vscode.workspace.workspaceFile && l10n.t('The window reloads, with a new workspace, and connects again.'),
+    !folders.some(({ uri }) => uri.scheme !== keyScheme) &&
+      l10n.t(
+        'Search in Files and Go to File do not find keys, and never end if there is no other folder. Use Search Values and Search Keys in the etcd view, or open a local folder first.',
+      ),
+  ]);
   const open = l10n.t('Open Folder');
   const options = { modal: true, detail: notes.join('\n') };
   return (

@@ -1,4 +1,7 @@
-/** VS Code reloads the window when it opens a folder. The next window then connects, because the user has asked for this folder. */
+/**
+ * VS Code reloads the window when it opens a folder. The next window then connects, because the user has asked for this
+ * folder.
+ */
 import * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/isRecord';
 import type { DocumentServices } from '../documentServices';
@@ -7,7 +10,10 @@ const memoryKey = 'openedFolder';
 /** Milliseconds in which a window reloads. */
 const maxAge = 2 * 60_000;
 
-/** True in the window before the reload. VS Code already reads the folder there, which must not use up what the next window requires. */
+/**
+ * True in the window before the reload. VS Code already reads the folder there, which must not use up what the next
+ * window requires.
+ */
 let isReloading = false;
 
 /** Remembers a folder that is about to be opened. */
@@ -17,8 +23,9 @@ export async function rememberFolder({ memory }: DocumentServices, folder: vscod
 }
 
 /**
- * Connects the cluster of the folder that the user opened in the window before this one. VS Code has made an untitled workspace for it. What
- * anybody else has prepared has a file of its own, and connects to nothing, even if it names the same folder at the same time.
+ * Connects the cluster of the folder that the user opened in the window before this one. VS Code has made an untitled
+ * workspace for it. What anybody else has prepared has a file of its own, and connects to nothing, even if it names the
+ * same folder at the same time.
  */
 export async function connectOpenedFolder({ connections, memory, storageUri }: DocumentServices): Promise<void> {
   const opened = isReloading ? undefined : memory?.get<unknown>(memoryKey);
@@ -30,7 +37,10 @@ export async function connectOpenedFolder({ connections, memory, storageUri }: D
   }
 }
 
-/** In a browser, VS Code can report such a workspace by its file, which is in `Workspaces` beside the folder `globalStorage`. */
+/**
+ * In a browser, VS Code can report such a workspace by its file, which is in `Workspaces` beside the folder
+ * `globalStorage`.
+ */
 function isUntitledWorkspace(storageUri: vscode.Uri): boolean {
   const file = vscode.workspace.workspaceFile;
   const home = vscode.Uri.joinPath(storageUri, '../../Workspaces');

@@ -17,7 +17,8 @@ import { entryOfKey, loadSchemaFile, messageTypeEntries, setMessageType } from '
 const maxOffered = 200;
 
 /**
- * Asks for the type of a protobuf value and for the keys that have it, and writes both to the settings. Returns false if the user cancels.
+ * Asks for the type of a protobuf value and for the keys that have it, and writes both to the settings. Returns false
+ * if the user cancels.
  * @param content the value, unpacked.
  * @throws EtcdscopeError `file.unreadable`.
  */

@@ -3,6 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { maxShown, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { readStructure } from '../../../core/kubernetes/protobuf/structure';
 import { renderHex, structureLines } from '../../../core/kubernetes/render/renderStructure';
@@ -25,7 +26,9 @@ export function formatsOf(decoded: DecodedValue): readonly DocumentFormat[] {
   ];
 }
 
-/** Renders a value in a format, or as a hex dump if the value no longer has this format since the document was opened. */
+/**
+ * Renders a value in a format, or as a hex dump if the value no longer has this format since the document was opened.
+ */
 export async function renderAs(
   decoded: DecodedValue,
   format: DocumentFormat,
@@ -50,17 +53,16 @@ function hexText({ value }: DecodedValue): string {
 function structureText({ format, value }: DecodedValue): string {
   const isEnveloped = format === 'kubernetes-protobuf';
   const { fields, problem } = readStructure(value, isEnveloped ? magicLength : 0, value.length);
-  return [
+  return presentItems([
     isEnveloped
       ? l10n.t(
           'The fields of this value after its magic number, by number and wire type: the envelope (runtime.Unknown) with the object in field 2.',
         )
       : l10n.t('The fields of this value, by number and wire type.'),
-    ...(problem
-      ? [l10n.t('Incomplete: {problem} at byte {offset}.', { problem: problem.code, offset: String(problem.offset) })]
-      : []),
+    problem &&
+      l10n.t('Incomplete: {problem} at byte {offset}.', { problem: problem.code, offset: String(problem.offset) }),
     '',
     ...structureLines(fields),
     '',
-  ].join('\n');
+  ]).join('\n');
 }

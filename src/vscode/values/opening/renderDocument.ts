@@ -7,6 +7,7 @@ import {
   type ObjectForm,
 } from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { corruptedObjectAt } from '../../../core/kubernetes/corruption';
 import { textOfBytes } from '../../../core/kubernetes/encode/notation';
@@ -31,8 +32,8 @@ export const maxDumped = 1024 * 1024;
 const maxDumpedOfLarge = 256 * 1024;
 
 /**
- * Renders a value as a document: text exactly as it is stored, JSON on several lines, a Kubernetes object in the given form, and
- * everything else as a hex dump whose first line describes the value.
+ * Renders a value as a document: text exactly as it is stored, JSON on several lines, a Kubernetes object in the given
+ * form, and everything else as a hex dump whose first line describes the value.
  *
  * @param notice A sentence below the first line of a hex dump, such as why a value was not decrypted.
  * @param decodeText Required for a form with an encoding. Only VS Code can decode those.
@@ -86,7 +87,9 @@ export async function renderValue(
   return { ...about, content: bytesFromText(text), language: binaryLanguage };
 }
 
-/** Renders a binary value in the form that the user chose; undefined if there is none, or if the value does not have it. */
+/**
+ * Renders a binary value in the form that the user chose; undefined if there is none, or if the value does not have it.
+ */
 async function renderChosen(
   value: Uint8Array,
   { notation, encoding }: ObjectForm,
@@ -185,11 +188,14 @@ async function dump(decoded: DecodedValue, limit: number, notice?: string, title
     parts.push(l10n.t('It cannot be decoded: {problem} at byte {offset}.', { problem: code, offset: String(offset) }));
   }
   const fields = structure === undefined || value.length > limit ? '' : `${await renderInThread(decoded, 'yaml')}\n`;
-  const head = [parts.join(' '), ...(notice === undefined ? [] : [wrapped(notice)])].join('\n');
+  const head = presentItems([parts.join(' '), notice !== undefined && wrapped(notice)]).join('\n');
   return `${head}\n\n${fields}${renderHex(value, { limit })}`;
 }
 
-/** Maximum number of characters per line above a hex dump. This is the width of the dump, so the editor does not wrap the text. */
+/**
+ * Maximum number of characters per line above a hex dump. This is the width of the dump, so the editor does not wrap
+ * the text.
+ */
 const textWidth = 80;
 
 function wrapped(text: string): string {
@@ -233,9 +239,9 @@ function titleOf({ format, kind, atRest, value }: DecodedValue): string {
 }
 
 /**
- * Returns what is wrong with a value that an API server can probably not read, and what to do. A single such object makes every list
- * request for its resource fail, in kubectl and in all controllers. Undefined for an intact value, and for a key that does not
- * belong to an API server.
+ * Returns what is wrong with a value that an API server can probably not read, and what to do. A single such object
+ * makes every list request for its resource fail, in kubectl and in all controllers. Undefined for an intact value, and
+ * for a key that does not belong to an API server.
  */
 function corruptionNotice(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: EtcdPrefixes): string | undefined {
   const described = describeRegistryKey(key, etcdPrefixes);

@@ -33,7 +33,10 @@ interface StoredValue {
 
 /** Milliseconds without typing before a text is checked. */
 const typingPause = 200;
-/** Maximum number of characters, about 15,000 lines. A check occupies the thread that a save requires; larger texts are checked on save. */
+/**
+ * Maximum number of characters, about 15,000 lines. A check occupies the thread that a save requires; larger texts are
+ * checked on save.
+ */
 const maxChecked = 512 * 1024;
 /** Maximum number of documents with unsaved changes whose stored values are kept for checks. */
 const maxKept = 10;
@@ -44,8 +47,8 @@ export interface EditCheckParts extends Pick<Services, 'atRest' | 'connections' 
 }
 
 /**
- * Encodes the text of an object as a save would while the user is typing, and discards the result, so that errors are visible
- * before the user saves, and what an API server would refuse.
+ * Encodes the text of an object as a save would while the user is typing, and discards the result, so that errors are
+ * visible before the user saves, and what an API server would refuse.
  * The stored value is read once per base, and only if the cluster is already connected.
  */
 export class EditCheck implements Disposable {
@@ -189,8 +192,8 @@ function entryDiagnostic(facts: ErrorFacts): vscode.Diagnostic {
 }
 
 /**
- * Returns the diagnostics for a text that cannot be stored. A parser can report the same problem twice, so duplicates are
- * removed.
+ * Returns the diagnostics for a text that cannot be stored. A parser can report the same problem twice, so duplicates
+ * are removed.
  */
 export function editDiagnostics(problems: readonly EditProblem[]): readonly vscode.Diagnostic[] {
   const places = problems.map(({ code, line, column }) => `${code} ${line}:${column}`);

@@ -37,8 +37,9 @@ export function identityMismatches(
 }
 
 /**
- * Compares the types of the key and the object. The key of a custom resource has its group, and a plural that only its definition
- * specifies. Kubernetes' own resources have moved between groups, but their plurals can be derived from their kinds.
+ * Compares the types of the key and the object. The key of a custom resource has its group, and a plural that only its
+ * definition specifies. Kubernetes' own resources have moved between groups, but their plurals can be derived from
+ * their kinds.
  */
 function typeOf(
   { what, group, resource }: RegistryKey,

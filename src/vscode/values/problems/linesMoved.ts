@@ -13,8 +13,8 @@ export interface TextChange {
 }
 
 /**
- * Returns the number of lines by which a problem moves when the text changes; undefined if the change affects its own lines,
- * because the problem may no longer exist.
+ * Returns the number of lines by which a problem moves when the text changes; undefined if the change affects its own
+ * lines, because the problem may no longer exist.
  */
 export function linesMoved(problem: TextSpan, changes: readonly TextChange[]): number | undefined {
   let moved = 0;

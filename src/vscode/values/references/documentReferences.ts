@@ -27,7 +27,9 @@ interface ParsedDocument {
   readonly located: Promise<LocatedReferences | undefined>;
 }
 
-/** Returns true for languages that can contain references. Other documents show bytes or plain text, and are not parsed. */
+/**
+ * Returns true for languages that can contain references. Other documents show bytes or plain text, and are not parsed.
+ */
 const isReadable = (languageId: string) => /yaml|json|compose|workflow/.test(languageId);
 
 /** The latest parsed version of each document, kept for as long as VS Code keeps the document. */

@@ -9,7 +9,8 @@ export interface FoundReference {
 }
 
 /**
- * Checks which keys of references exist, in a single call. References beyond the maximum number of ranges in a call are omitted.
+ * Checks which keys of references exist, in a single call. References beyond the maximum number of ranges in a call are
+ * omitted.
  * @throws what the reader throws.
  */
 export async function lookUpReferences(

@@ -15,12 +15,15 @@ import { parse } from './documentReferences';
 import { lookUpReferences } from './lookUpReferences';
 
 /**
- * The pause after the last change before the visible documents are checked, in milliseconds. The validation of an edit uses the same
- * thread, and runs first.
+ * The pause after the last change before the visible documents are checked, in milliseconds. The validation of an edit
+ * uses the same thread, and runs first.
  */
 const restTime = 1000;
 
-/** Warns about the references of visible objects to objects that do not exist. Reads only their keys, and never connects. */
+/**
+ * Warns about the references of visible objects to objects that do not exist. Reads only their keys, and never
+ * connects.
+ */
 export function warnAboutMissingObjects(services: Services): Disposable {
   const disposables = new DisposableStore();
   const collection = disposables.add(vscode.languages.createDiagnosticCollection('etcd.references'));

@@ -20,7 +20,10 @@ export interface ReferenceState {
 
 const icons = { exists: 'pass', missing: 'warning', notConnected: 'debug-disconnect', unknown: 'question' };
 
-/** Returns the text of a hover. Names and keys come from the cluster, so they are shown as plain text, never as Markdown. */
+/**
+ * Returns the text of a hover. Names and keys come from the cluster, so they are shown as plain text, never as
+ * Markdown.
+ */
 export function referenceHover(states: readonly ReferenceState[], now: number): vscode.MarkdownString[] {
   return states.map(({ reference, state }) => {
     const { kind, name, namespace, keys } = reference;

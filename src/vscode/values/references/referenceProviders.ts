@@ -18,7 +18,9 @@ import { type PointedReferences, referencesAtPosition } from './documentReferenc
 import { type FoundReference, lookUpReferences } from './lookUpReferences';
 import { type ReferenceState, referenceHover } from './referenceHover';
 
-/** Maximum number of references per hover whose objects are read. For further ones, the hover only shows if they exist. */
+/**
+ * Maximum number of references per hover whose objects are read. For further ones, the hover only shows if they exist.
+ */
 const maxRead = 3;
 
 /** Returns links to the documents of the keys that exist. */
@@ -49,7 +51,10 @@ async function provideDefinition(
   );
 }
 
-/** Returns a hover with the keys that a field refers to, whether they exist, and details from the metadata of their objects. */
+/**
+ * Returns a hover with the keys that a field refers to, whether they exist, and details from the metadata of their
+ * objects.
+ */
 async function provideHover(
   services: Services,
   document: vscode.TextDocument,

@@ -10,9 +10,9 @@ import { connectionLineOf } from './saveLines';
 import type { AskToReplace, SaveConflict } from './saveRequest';
 
 /**
- * Creates the question that a save asks if the key is not in the state that the text is based on. Only "Apply My Changes",
- * "Overwrite" and "Create Again" write. Every other answer makes the save fail, so that the document keeps its unsaved changes
- * until the user decides.
+ * Creates the question that a save asks if the key is not in the state that the text is based on. Only "Apply My
+ * Changes", "Overwrite" and "Create Again" write. Every other answer makes the save fail, so that the document keeps
+ * its unsaved changes until the user decides.
  */
 export function createAskToReplace(
   connections: Pick<Connections, 'find'>,

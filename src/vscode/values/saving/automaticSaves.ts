@@ -4,15 +4,15 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { isKeyDocument } from '../openDocuments';
 
 /**
- * Detects saves that the user did not start, so that they are not written to a cluster. A workspace can turn on Auto Save, and
- * unfinished text would then be live while the user is still typing.
+ * Detects saves that the user did not start, so that they are not written to a cluster. A workspace can turn on Auto
+ * Save, and unfinished text would then be live while the user is still typing.
  */
 export class AutomaticSaves extends DisposableOwner {
   /** By URI of a document that VS Code is about to write. */
   private readonly reasons = new Map<string, vscode.TextDocumentSaveReason>();
   /**
-   * Documents whose automatic save failed. Until they are saved or reverted, VS Code writes them only if the user saves them
-   * (microsoft/vscode, textFileEditorModel.ts), so it also reports the failure only once.
+   * Documents whose automatic save failed. Until they are saved or reverted, VS Code writes them only if the user saves
+   * them (microsoft/vscode, textFileEditorModel.ts), so it also reports the failure only once.
    */
   private readonly refused = new Set<string>();
 

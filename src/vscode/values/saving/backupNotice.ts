@@ -62,8 +62,8 @@ const secretKind = /^(?:kind: Secret *$| {0,4}"kind": ?"Secret")/m;
 const firstLines = new vscode.Range(0, 0, 20, 0);
 
 /**
- * Explains the backup on the first edit of a Secret that is editable immediately: a new one, or one that is not encrypted in
- * etcd.
+ * Explains the backup on the first edit of a Secret that is editable immediately: a new one, or one that is not
+ * encrypted in etcd.
  */
 export function explainBackups(notice: OnceNotice): Disposable {
   return vscode.workspace.onDidChangeTextDocument(({ document }) => {

@@ -4,8 +4,8 @@ import type { Connection } from '../../shared/connections/connection';
 import type { DocumentFacts, LoadedDocument } from '../opening/loadedDocument';
 
 /**
- * The state of a key in its store. After a restore from a backup, revisions are used again, so the same revision can have a
- * different value.
+ * The state of a key in its store. After a restore from a backup, revisions are used again, so the same revision can
+ * have a different value.
  */
 export interface KeyState {
   /** The `mod_revision`; 0n for a key that does not exist. */
@@ -23,18 +23,21 @@ export interface BaseRevision extends KeyState {
   /** See {@link digestOfText}. */
   readonly digest: string;
   /**
-   * The value as it is stored, encrypted or not. Kept because etcd may compact the revision while the user edits: the API server
-   * requests a compaction every five minutes.
+   * The value as it is stored, encrypted or not. Kept because etcd may compact the revision while the user edits: the
+   * API server requests a compaction every five minutes.
    */
   readonly value?: Uint8Array;
-  /** What the text alone would store, if a save has merged it with changes that it does not show. Encrypted as `value` is. */
+  /**
+   * What the text alone would store, if a save has merged it with changes that it does not show. Encrypted as `value`
+   * is.
+   */
   readonly textValue?: Uint8Array | undefined;
   readonly facts?: DocumentFacts;
 }
 
 /**
- * Returns the same digest for texts that look the same in an editor. An editor removes a byte order mark and normalizes line
- * endings, so neither affects the digest.
+ * Returns the same digest for texts that look the same in an editor. An editor removes a byte order mark and normalizes
+ * line endings, so neither affects the digest.
  */
 export function digestOfText(text: string): string {
   const withoutMark = text.startsWith('\ufeff') ? text.slice(1) : text;
@@ -59,8 +62,8 @@ export function isSameState(one: KeyState, other: KeyState): boolean {
 const revisionsOfGeneration = 2 ** 43;
 
 /**
- * Returns the time of the last modification for VS Code. It increases with every write, and when the cluster was restored: VS
- * Code reloads a document only if the time or the size is different.
+ * Returns the time of the last modification for VS Code. It increases with every write, and when the cluster was
+ * restored: VS Code reloads a document only if the time or the size is different.
  */
 export function modificationTime({ revision, generation = 0 }: Pick<KeyState, 'revision' | 'generation'>): number {
   return generation * revisionsOfGeneration + Number(revision);

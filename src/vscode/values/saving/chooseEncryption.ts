@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Encryption } from '../../../capabilities/encryption/atRest/atRestValues';
 import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/encryption/atRest/encryptionInUse';
+import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
@@ -18,8 +19,9 @@ export interface EncryptionChange {
 }
 
 /**
- * Asks before a save encrypts a value with a key that no stored object uses, or stores it as plaintext. The API servers may not
- * have loaded this configuration yet, and an object that one of them cannot read makes all its list requests fail.
+ * Asks before a save encrypts a value with a key that no stored object uses, or stores it as plaintext. The API servers
+ * may not have loaded this configuration yet, and an object that one of them cannot read makes all its list requests
+ * fail.
  */
 export class EncryptionChooser {
   /** Keys that all API servers have loaded, as confirmed by the user, by connection. */
@@ -53,7 +55,7 @@ export class EncryptionChooser {
         };
     const connection = connectionLineOf(this.connections, target.connectionId);
     const options = { modal: true, detail: `${connection}\n${detail}` };
-    const answer = await showWarningMessage(message, options, ...(keep === undefined ? [] : [keep]), change);
+    const answer = await showWarningMessage(message, options, ...presentItems([keep]), change);
     if (answer === undefined) {
       throw new EtcdscopeError('cancelled');
     }

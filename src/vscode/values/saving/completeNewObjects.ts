@@ -18,9 +18,9 @@ import type { ObjectForms } from '../opening/objectForms';
 const maxCompleted = 64 * 1024;
 
 /**
- * Completes the text of a new Kubernetes object before VS Code saves it, so that the editor shows exactly what is written. A user who
- * continues to type while the document is saved would otherwise remove with the next save what the first one added, such as the selector of
- * a Job.
+ * Completes the text of a new Kubernetes object before VS Code saves it, so that the editor shows exactly what is
+ * written. A user who continues to type while the document is saved would otherwise remove with the next save what the
+ * first one added, such as the selector of a Job.
  */
 export function completeNewObjects(
   connections: Connections,

@@ -63,7 +63,10 @@ function listObjections({ objection, remarks }: WriteReview): readonly string[] 
   return objection ? [objection, ...reasons] : [];
 }
 
-/** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */
+/**
+ * Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user
+ * insists.
+ */
 async function confirmBrokenText(
   connections: Pick<Connections, 'find'>,
   { connectionId, key }: KeyTarget,
@@ -82,8 +85,8 @@ async function confirmBrokenText(
 }
 
 /**
- * Returns the form of a text that VS Code has kept from an earlier window: the one in which the key opens now. Otherwise, the content of a
- * packed value would be stored unpacked, and the YAML of a protobuf message as text.
+ * Returns the form of a text that VS Code has kept from an earlier window: the one in which the key opens now.
+ * Otherwise, the content of a packed value would be stored unpacked, and the YAML of a protobuf message as text.
  * @param stored the current value, decrypted; undefined for a key that does not exist.
  */
 export async function presumeForm(

@@ -1,4 +1,7 @@
-/** Saves documents: decides what is written, if it may be written, and what happens if a different client wrote in the meantime. */
+/**
+ * Saves documents: decides what is written, if it may be written, and what happens if a different client wrote in the
+ * meantime.
+ */
 
 import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
 import { recordEdit } from '../../../capabilities/values/encodeDocument';
@@ -23,12 +26,13 @@ export class DocumentSaver {
   constructor(private readonly options: DocumentSaverOptions) {}
 
   /**
-   * Writes in a transaction that expects the `mod_revision` and the stored bytes that were read, so that no change is overwritten
-   * unnoticed. As with `kubectl edit`, the edit of an object or of JSON is merged with what others have changed in other fields.
-   * The user edits plaintext; the value is then encrypted in the same way as the API server does it.
-   * @throws EtcdscopeError `key.conflict` or `cancelled` if the user chose not to write; `key.conflict` if the key exists and may not be replaced,
-   * or changes during every attempt; `key.notFound` if the key does not exist and may not be created; and whatever encoding, confirming, reading and writing
-   * throw.
+   * Writes in a transaction that expects the `mod_revision` and the stored bytes that were read, so that no change is
+   * overwritten unnoticed. As with `kubectl edit`, the edit of an object or of JSON is merged with what others have
+   * changed in other fields. The user edits plaintext; the value is then encrypted in the same way as the API server
+   * does it.
+   * @throws EtcdscopeError `key.conflict` or `cancelled` if the user chose not to write; `key.conflict` if the key
+   * exists and may not be replaced, or changes during every attempt; `key.notFound` if the key does not exist and may
+   * not be created; and whatever encoding, confirming, reading and writing throw.
    */
   async save(request: SaveRequest, reader: KeyspaceReader, writer: KeyWriter): Promise<SaveResult> {
     const edit = new PendingEdit(request, reader, this.options);
@@ -79,7 +83,10 @@ export class DocumentSaver {
     return put && { kind: 'written', keyValue: written(key, value, put.revision, current), before: current, textValue };
   }
 
-  /** Returns the bytes to store, encrypted with the first key of the configuration, or with the current key if the user keeps it. */
+  /**
+   * Returns the bytes to store, encrypted with the first key of the configuration, or with the current key if the user
+   * keeps it.
+   */
   private async seal(
     target: KeyTarget,
     plaintext: Uint8Array,

@@ -16,8 +16,9 @@ const maxAllowed = 100;
 /**
  * Decides which documents the user can edit in VS Code.
  *
- * VS Code backs up the unsaved changes of every writable document, and an extension cannot prevent that for its scheme. This
- * would write decrypted values to the user's profile, so their documents are read-only until the user chooses to edit them.
+ * VS Code backs up the unsaved changes of every writable document, and an extension cannot prevent that for its scheme.
+ * This would write decrypted values to the user's profile, so their documents are read-only until the user chooses to
+ * edit them.
  */
 export class EditPermissions extends DisposableOwner {
   private readonly allowed = new LRUCache<string, true>({ max: maxAllowed });

@@ -15,7 +15,10 @@ export function isWritePermitted(connections: Pick<Connections, 'find'>, uri: vs
   return !target || canWriteKey(connections.find(uri.authority), target.key);
 }
 
-/** Shows above the text why the document is read-only. VS Code can show a reason only if a whole file system is read-only. */
+/**
+ * Shows above the text why the document is read-only. VS Code can show a reason only if a whole file system is
+ * read-only.
+ */
 export function explainMissingPermission(connections: Pick<Connections, 'find'>, bases: DocumentStates): Disposable {
   return registerLenses([bases.onDidChange], ({ uri }) =>
     !isCurrentDocument(uri) || isWritePermitted(connections, uri)

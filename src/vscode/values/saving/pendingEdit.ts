@@ -29,8 +29,9 @@ interface AppliedEdit {
 }
 
 /**
- * The text of one save, and what the user has decided about it. A key can change several times while a question is open. So an answer is
- * about fields and not about a revision: the edit continues from the state that was asked about, and only a new conflict is a new question.
+ * The text of one save, and what the user has decided about it. A key can change several times while a question is
+ * open. So an answer is about fields and not about a revision: the edit continues from the state that was asked about,
+ * and only a new conflict is a new question.
  */
 export class PendingEdit {
   private text: DocumentText;
@@ -58,7 +59,8 @@ export class PendingEdit {
   }
 
   /**
-   * Returns the value that replaces a stored one, after a question if the two conflict; `outdated` if only others have changed something.
+   * Returns the value that replaces a stored one, after a question if the two conflict; `outdated` if only others have
+   * changed something.
    * @throws EtcdscopeError `key.conflict` or `cancelled` if the user chose not to write, and whatever encoding throws.
    */
   async applyTo(stored: StoredValue): Promise<AppliedEdit | 'outdated'> {

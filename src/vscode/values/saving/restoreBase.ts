@@ -15,8 +15,8 @@ export interface RestoredBase {
 }
 
 /**
- * Reads the state of a key that a text of an earlier window is based on. If etcd has compacted it, the base has its revision but no value,
- * so a save asks instead of merging.
+ * Reads the state of a key that a text of an earlier window is based on. If etcd has compacted it, the base has its
+ * revision but no value, so a save asks instead of merging.
  * @returns undefined if the cluster was restored or replaced, or if the key opens in a different form now.
  * @throws EtcdscopeError if the cluster cannot be read.
  */
@@ -53,7 +53,10 @@ export async function restoreBase(
     : undefined;
 }
 
-/** A value can be read at each revision until the next write of its key. Its own revision is often compacted long before that. */
+/**
+ * A value can be read at each revision until the next write of its key. Its own revision is often compacted long before
+ * that.
+ */
 async function findFormerState(
   store: EtcdReader,
   key: Uint8Array,
@@ -73,7 +76,10 @@ async function findFormerState(
   return undefined;
 }
 
-/** Returns an earlier base of which only the revision is known. It is presumed to be like the current one in all other facts. */
+/**
+ * Returns an earlier base of which only the revision is known. It is presumed to be like the current one in all other
+ * facts.
+ */
 function withoutValue({ generation, size, facts }: BaseRevision, revision: bigint): BaseRevision {
   const keyValue = facts?.keyValue && { ...facts.keyValue, modRevision: revision };
   return { revision, generation, size, valueDigest: undefined, digest: '', facts: facts && { ...facts, keyValue } };

@@ -10,11 +10,15 @@ import { restoreBase } from './restoreBase';
 import { type SavedBase, type SavedBases, toSavedBase } from './savedBases';
 
 /**
- * VS Code restores unsaved text after a reload, but not the state of the key that it is based on. This keeps the revision of that state,
- * and reads the state from the cluster again, so that a save merges or asks as it would have before the reload.
+ * VS Code restores unsaved text after a reload, but not the state of the key that it is based on. This keeps the
+ * revision of that state, and reads the state from the cluster again, so that a save merges or asks as it would have
+ * before the reload.
  */
 export class ResumedEdits extends DisposableOwner {
-  /** The mark of a cluster is taken when a base is first seen, because the cluster can be disconnected when the user begins to type. */
+  /**
+   * The mark of a cluster is taken when a base is first seen, because the cluster can be disconnected when the user
+   * begins to type.
+   */
   private readonly descriptions = new WeakMap<BaseRevision, SavedBase | undefined>();
   /** Documents whose saved base is no longer that of an earlier window. */
   private readonly settled = new WeakSet<vscode.TextDocument>();

@@ -1,7 +1,9 @@
 /** What the questions before a save say about an edit of a Kubernetes object. */
+
 import * as l10n from '@vscode/l10n';
 import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { type Remark, remarkLines } from '../../../capabilities/values/reviewWrite';
+import { presentItems } from '../../../core/base/collections';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { quoted } from '../../../report/keyInput';
 import type { Connections } from '../../shared/connections/connection';
@@ -21,21 +23,20 @@ export function bypassLines(
   const hidesRollout =
     remarks.some(({ code }) => code === 'generation') &&
     rolledOut.has(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
-  return [
+  return presentItems([
     l10n.t('Key: {0}', quoted(key)),
     l10n.t('Admission and validation are skipped: etcd stores what you wrote, even if the API server would reject it.'),
-    ...(hidesRollout
-      ? [
-          l10n.t(
-            "Controllers act on the change, but metadata.generation stays the same. 'kubectl rollout status' can therefore report success before the rollout has started. A quick fix on that field raises it.",
-          ),
-        ]
-      : []),
+    hidesRollout &&
+      l10n.t(
+        "Controllers act on the change, but metadata.generation stays the same. 'kubectl rollout status' can therefore report success before the rollout has started. A quick fix on that field raises it.",
+      ),
     ...remarkLines(remarks.filter(({ code }) => !hidesRollout || code !== 'generation')),
-  ];
+  ]);
 }
 
-/** Returns the line of a question that names the cluster; empty if its connection was removed while a document was open. */
+/**
+ * Returns the line of a question that names the cluster; empty if its connection was removed while a document was open.
+ */
 export function connectionLineOf(connections: Pick<Connections, 'find'>, connectionId: string): string {
   const connection = connections.find(connectionId);
   return connection ? connectionLine(connection.configuration) : '';

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Remark } from '../../../capabilities/values/reviewWrite';
+import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
@@ -12,8 +13,9 @@ const memoryKey = 'savesPastApiServer';
 const maxRemembered = 200;
 
 /**
- * Explains, once per connection and window, what it means to bypass the Kubernetes API server. The user can turn the question off
- * permanently if there is a memory that stores this. If the endpoints of a connection change, the user is asked again.
+ * Explains, once per connection and window, what it means to bypass the Kubernetes API server. The user can turn the
+ * question off permanently if there is a memory that stores this. If the endpoints of a connection change, the user is
+ * asked again.
  */
 export class SaveWarning {
   /** The names that {@link nameOf} returns. */
@@ -58,7 +60,7 @@ export class SaveWarning {
         ].join('\n'),
       },
       save,
-      ...(this.memory ? [never] : []),
+      ...presentItems([this.memory && never]),
     );
     if (answer === undefined) {
       throw new EtcdscopeError('cancelled');

@@ -14,14 +14,19 @@ export interface SavedBase {
   readonly mark: HistoryMark;
   /** See {@link describeForm}. */
   readonly form: string;
-  /** Detects a different cluster that has the same numbers. Absent for secrets, because a digest can confirm a guess. */
+  /**
+   * Detects a different cluster that has the same numbers. Absent for secrets, because a digest can confirm a guess.
+   */
   readonly valueDigest: string | undefined;
 }
 
 const memoryKey = 'unsavedEdits';
 const maxBases = 100;
 
-/** The bases of the documents with unsaved changes, by URI. VS Code keeps their texts for each workspace, and so does this. */
+/**
+ * The bases of the documents with unsaved changes, by URI. VS Code keeps their texts for each workspace, and so does
+ * this.
+ */
 export class SavedBases {
   /** The newest is last. */
   private readonly bases: Map<string, SavedBase>;
@@ -57,7 +62,10 @@ export class SavedBases {
   }
 }
 
-/** Returns undefined if no later window can restore the base: after a merge, the text lacks changes that its revision has. */
+/**
+ * Returns undefined if no later window can restore the base: after a merge, the text lacks changes that its revision
+ * has.
+ */
 export function toSavedBase(
   { revision, valueDigest, textValue, facts }: BaseRevision,
   mark: HistoryMark,

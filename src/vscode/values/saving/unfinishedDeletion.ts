@@ -5,6 +5,7 @@ import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { bytesFromText, textFromBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
 import { hasCode, throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { type NamespaceContent, namespaceContent } from '../../../core/inspection/namespaceContent';
@@ -39,7 +40,10 @@ export interface SavedObject {
 /** Maximum number of resources that a message names. */
 const maxNamed = 3;
 
-/** Says how to finish a deletion that waited for a finalizer, if a save removed the last one. Reports its errors to the user. */
+/**
+ * Says how to finish a deletion that waited for a finalizer, if a save removed the last one. Reports its errors to the
+ * user.
+ */
 export async function explainUnfinishedDeletion(services: Services, object: SavedObject): Promise<void> {
   const { connectionId } = object.write;
   const { key } = object.saved;
@@ -63,7 +67,8 @@ async function explain(services: Services, object: SavedObject): Promise<void> {
     const { plaintext } = await services.atRest.open({ connectionId: write.connectionId, key }, value);
     return decodeValue(key, plaintext).object;
   };
-  const [former, current] = [await decoded(before), await decoded(saved)];
+  const former = await decoded(before);
+  const current = await decoded(saved);
   const isLast = hasLostLastFinalizer(former, current);
   if (described.what === 'namespace') {
     if (isLast || hasLostNamespaceFinalizer(former, current)) {
@@ -77,7 +82,8 @@ async function explain(services: Services, object: SavedObject): Promise<void> {
 const definitions = 'customresourcedefinitions';
 
 /**
- * The finalizer of a definition deletes the custom resources. Without it, they stay in etcd, where no request shows them.
+ * The finalizer of a definition deletes the custom resources. Without it, they stay in etcd, where no request shows
+ * them.
  * @returns false if there are none.
  */
 async function warnAboutDefinition(services: Services, { saved, write }: SavedObject): Promise<boolean> {
@@ -99,7 +105,10 @@ async function warnAboutDefinition(services: Services, { saved, write }: SavedOb
   return true;
 }
 
-/** Returns the number of the custom resources of a definition, whose name is `<resource>.<group>`; undefined if it is unknown. */
+/**
+ * Returns the number of the custom resources of a definition, whose name is `<resource>.<group>`; undefined if it is
+ * unknown.
+ */
 async function customResources(services: Services, connectionId: string, key: Uint8Array): Promise<number | undefined> {
   const [, registry, resource, group] = /^(.*)\/[^/]+\/[^/]+\/([^/.]+)\.([^/]+)$/.exec(textFromBytes(key) ?? '') ?? [];
   try {
@@ -133,7 +142,10 @@ async function offerDeletion(services: Services, { saved, write }: SavedObject):
   }
 }
 
-/** Says that the object is to be deleted again, with a button that copies the command. Returns the button that the user chose. */
+/**
+ * Says that the object is to be deleted again, with a button that copies the command. Returns the button that the user
+ * chose.
+ */
 async function offerCommand(
   key: Uint8Array,
   note?: string,
@@ -146,7 +158,7 @@ async function offerCommand(
   const command = objectCommands({ keys: [key], count: 1 }, 'delete');
   const copy = l10n.t('Copy kubectl Command');
   const text = note === undefined ? message : `${message} ${note}`;
-  const chosen = await showInformationMessage(text, ...(command ? [copy] : []), ...buttons);
+  const chosen = await showInformationMessage(text, ...presentItems([command ? copy : undefined]), ...buttons);
   if (command && chosen === copy) {
     await vscode.env.clipboard.writeText(command);
   }
@@ -193,7 +205,7 @@ async function warnAboutContent({ saved, write }: SavedObject, content: Namespac
       : l10n.t('Whether it still has objects is unknown, because not all keys could be read.'),
     l10n.t('Put the finalizer back before you delete the namespace again: otherwise, its objects stay in etcd.'),
   ].join(' ');
-  const chosen = await showWarningMessage(message, undo, ...(command ? [copy] : []));
+  const chosen = await showWarningMessage(message, undo, ...presentItems([command ? copy : undefined]));
   if (chosen === undo) {
     await vscode.commands.executeCommand(commands.undoLastChange, write);
   } else if (command && chosen === copy) {

@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { isKeyDocument } from '../openDocuments';
 
 /**
- * Covers the `stringData` of a Secret in its last-applied annotation, where `kubectl apply` leaves it as plaintext, until the cursor is in
- * it. This only protects a shared screen: the text of the document stays complete.
+ * Covers the `stringData` of a Secret in its last-applied annotation, where `kubectl apply` leaves it as plaintext,
+ * until the cursor is in it. This only protects a shared screen: the text of the document stays complete.
  */
 export function coverStringData(): vscode.Disposable {
   const cover = vscode.window.createTextEditorDecorationType({

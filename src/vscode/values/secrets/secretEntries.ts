@@ -16,8 +16,8 @@ export interface SecretEntry {
 }
 
 /**
- * Returns the data of a Secret, see `secretDataOf`, each value followed by the texts that are packed in it, such as the parts of a Helm
- * release. Undefined for any other value.
+ * Returns the data of a Secret, see `secretDataOf`, each value followed by the texts that are packed in it, such as the
+ * parts of a Helm release. Undefined for any other value.
  */
 export async function secretEntries(decoded: DecodedValue): Promise<readonly SecretEntry[] | undefined> {
   if (!hasEncodedData(decoded) || decoded.object === undefined) {

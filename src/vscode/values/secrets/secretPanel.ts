@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
+import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { isInRange } from '../../../core/keyspace/partition';
@@ -33,8 +34,8 @@ const maxKept = 16 * 1024;
 const statusTime = 2000;
 
 /**
- * The data of one Secret in an editor tab, with masked values. It is not a text document, because VS Code's chat and other
- * extensions read those.
+ * The data of one Secret in an editor tab, with masked values. It is not a text document, because VS Code's chat and
+ * other extensions read those.
  */
 export class SecretPanel implements Disposable {
   private readonly disposables = new DisposableStore();
@@ -136,8 +137,8 @@ export class SecretPanel implements Disposable {
   }
 
   /**
-   * Reads the Secret again. If it has changed, the page shows it with all values masked. If that fails, the values stay and
-   * the page shows the error.
+   * Reads the Secret again. If it has changed, the page shows it with all values masked. If that fails, the values stay
+   * and the page shows the error.
    */
   private async refresh(): Promise<void> {
     const { refreshes, services, target } = this;
@@ -186,20 +187,18 @@ export class SecretPanel implements Disposable {
     const { name = target.connectionId } = services.connections.find(target.connectionId)?.configuration ?? {};
     return {
       title: nameOfDocument(target),
-      facts: [
+      facts: presentItems([
         name,
         shortenedKey(target.key),
-        ...(revision === undefined ? [] : [l10n.t('revision {0}', numberText(revision))]),
-      ],
+        revision !== undefined && l10n.t('revision {0}', numberText(revision)),
+      ]),
       ...(problem !== undefined && { problem }),
-      entries: entries
-        .slice(0, maxEntries)
-        .map((entry, index) => ({
-          id: firstId + index,
-          name: shortened(entry.name),
-          canEdit: this.editable.has(entry.name),
-          ...noteOf(entry),
-        })),
+      entries: entries.slice(0, maxEntries).map((entry, index) => ({
+        id: firstId + index,
+        name: shortened(entry.name),
+        canEdit: this.editable.has(entry.name),
+        ...noteOf(entry),
+      })),
       omitted: Math.max(0, entries.length - maxEntries),
     };
   }

@@ -37,7 +37,10 @@ export class OpenSnapshots implements Disposable {
     }));
   }
 
-  /** Adds a file at the end. If it is already in the list, it keeps its position; a log is read again if it can be completed now. */
+  /**
+   * Adds a file at the end. If it is already in the list, it keeps its position; a log is read again if it can be
+   * completed now.
+   */
   async add(entry: SnapshotEntry): Promise<void> {
     const entries = this.entries();
     const existing = entries.find(({ id }) => id === entry.id);
@@ -74,7 +77,9 @@ export class OpenSnapshots implements Disposable {
 
 const isTextList = (value: unknown) => Array.isArray(value) && value.every(item => typeof item === 'string');
 
-/** Returns the stored entries that have the current format. An earlier version of the extension may have written them. */
+/**
+ * Returns the stored entries that have the current format. An earlier version of the extension may have written them.
+ */
 export function snapshotEntries(remembered: unknown): readonly SnapshotEntry[] {
   return Array.isArray(remembered) ? remembered.filter(isSnapshotEntry) : [];
 }
