@@ -4,7 +4,7 @@ import { version } from '../package.json';
 import { programHelp } from './cli/help';
 
 const words = process.argv.slice(2);
-const [only] = words.length > 1 ? [] : [words[0] ?? 'help'];
+const only = words.length > 1 ? undefined : (words[0] ?? 'help');
 
 const print = (text: string) => process.stdout.on('error', () => undefined).write(text);
 

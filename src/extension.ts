@@ -29,7 +29,9 @@ import { register as registerTasks } from './vscode/tasks/register';
 import { register as registerValues } from './vscode/values/register';
 import { register as registerWatch } from './vscode/watch/register';
 
-/** Creates the services that all subjects share, then registers the subjects. Everything is disposed with the window. */
+/**
+ * Creates the services that all subjects share, then registers the subjects. Everything is disposed with the window.
+ */
 export function activate(context: vscode.ExtensionContext): void {
   if (vscode.l10n.bundle) {
     setLanguage(vscode.env.language, vscode.l10n.bundle);

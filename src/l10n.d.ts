@@ -1,6 +1,6 @@
 /**
- * Replaces the types of the package, whose `t` also takes numbers and writes them without separators. Ours takes only strings, so that the
- * author of a text chooses: `numberText` for counts and revisions, `String` for lines and ports.
+ * Replaces the types of the package, whose `t` also takes numbers and writes them without separators. Ours takes only
+ * strings, so that the author of a text chooses: `numberText` for counts and revisions, `String` for lines and ports.
  */
 declare module '@vscode/l10n' {
   export function config(config: { readonly contents: Readonly<Record<string, string>> }): void;
