@@ -16,8 +16,8 @@ export interface ChartCardOptions {
 const describedFor = 10_000;
 
 /**
- * One chart with its title and, below it, the value of each line: the current one, or the one at the pointer. While the chart has
- * the focus, the arrow keys move the pointer, and screen readers read the description.
+ * One chart with its title and, below it, the value of each line: the current one, or the one at the pointer. While the
+ * chart has the focus, the arrow keys move the pointer, and screen readers read the description.
  */
 export class ChartCard {
   readonly element: HTMLElement;
@@ -160,7 +160,8 @@ export class ChartCard {
       if (known.length === 0) {
         return `${label}: ${l10n.t('unknown')}`;
       }
-      const [min, max] = [Math.min(...known), Math.max(...known)];
+      const min = Math.min(...known);
+      const max = Math.max(...known);
       const now = l10n.t('{0} now', this.valueText(values.at(-1)));
       return `${label}: ${now}, ${l10n.t('between {0} and {1}', this.format(min), this.format(max))}`;
     });

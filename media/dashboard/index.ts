@@ -122,7 +122,9 @@ function draw(): void {
   }
 }
 
-/** The last announcement for screen readers. It is made once per change of the cluster's state, not for every figure. */
+/**
+ * The last announcement for screen readers. It is made once per change of the cluster's state, not for every figure.
+ */
 let announced = '';
 
 function show(view: DashboardView): void {

@@ -40,7 +40,9 @@ const raftFacts: readonly FactName[] = ['term', 'index', 'applied', 'lag'];
 
 const labels = factLabels(l10n);
 
-/** One row per member. Rows keep their elements while their figures change, so that focus and selection are preserved. */
+/**
+ * One row per member. Rows keep their elements while their figures change, so that focus and selection are preserved.
+ */
 export class Members {
   readonly element: HTMLElement;
   private readonly body = element('div', { class: 'member-rows', role: 'rowgroup' });

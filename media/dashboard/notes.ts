@@ -23,7 +23,10 @@ export class Notes {
   }
 }
 
-/** Returns the mark before a figure that requires attention: an icon, and a word for screen readers. Other figures have none. */
+/**
+ * Returns the mark before a figure that requires attention: an icon, and a word for screen readers. Other figures have
+ * none.
+ */
 export function concernMark(level: Level | undefined): readonly Element[] {
   return level === 'bad' || level === 'warning' ? levelMark(level) : [];
 }

@@ -1,3 +1,4 @@
+import { presentItems } from '../../src/core/base/collections';
 import { list, optional, record, type ShapeType, text } from '../../src/core/base/shape';
 import type { report } from '../../src/protocol/report';
 import type { Button } from '../../src/report/buttons';
@@ -66,14 +67,17 @@ function show(view: AnyReport): void {
     header.replaceChildren(...heading({ title, facts, takenAt, buttons: actions.map(actionButton) }));
   }
   const { finder, filters } = view;
-  keepChildren(content, [
-    ...(finder || filters ? [drawn.of([finder, filters], () => drawScope(view, act))] : []),
-    ...(stages ? [drawStages(stages)] : []),
-    progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
-    ...(view.secondVerdict && !progress ? [drawSecondVerdict(view.secondVerdict)] : []),
-    ...(notice ? [element('div', { class: 'notice' }, icon(icons.information), paragraph(notice))] : []),
-    ...sections.map(keptSection),
-  ]);
+  keepChildren(
+    content,
+    presentItems([
+      (finder || filters) && drawn.of([finder, filters], () => drawScope(view, act)),
+      stages && drawStages(stages),
+      progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
+      view.secondVerdict && !progress && drawSecondVerdict(view.secondVerdict),
+      notice && element('div', { class: 'notice' }, icon(icons.information), paragraph(notice)),
+      ...sections.map(keptSection),
+    ]),
+  );
   drawn.finish();
   problem.element.hidden = true;
   setText(externalChange, verdict.sentence);
@@ -119,30 +123,27 @@ function actionButton(action: ReportAction<Button>): HTMLElement {
 function drawSection(view: ReportSection<Button>): HTMLElement {
   const { title, isFolded, text: words, bars, seats, steps, findings, items, treemap, table } = view;
   const { shares, list, commands = [] } = view;
-  const parts = [
-    ...(words ? [paragraph(words)] : []),
-    ...(bars ? [element('div', { class: 'meters' }, ...bars.flatMap(drawBar))] : []),
+  const parts = presentItems([
+    words && paragraph(words),
+    bars && element('div', { class: 'meters' }, ...bars.flatMap(drawBar)),
     ...(shares ? drawShares(shares, title) : []),
-    ...(seats ? [element('div', { class: 'seats-rows' }, ...seats.flatMap(drawSeats))] : []),
-    ...(steps ? [element('ol', { class: 'steps' }, ...steps.map(drawStep))] : []),
-    ...(findings
-      ? [
-          element(
-            'div',
-            { class: 'findings' },
-            ...findings.map(each => (view.isBrief && !each.isUrgent ? drawBriefFinding(each) : drawFinding(each))),
-          ),
-        ]
-      : []),
-    ...(view.tasks ? [drawTasks(view.tasks, act)] : []),
-    ...(view.lines ? [drawLines(view.lines, act)] : []),
-    ...(items ? [drawItems(items)] : []),
-    ...(view.lanes ? [drawLanes(view.lanes)] : []),
-    ...(treemap ? [new Treemap(treemap, act).element] : []),
-    ...(table ? [drawTable(table, title)] : []),
-    ...(list ? [drawLongList(list, title)] : []),
+    seats && element('div', { class: 'seats-rows' }, ...seats.flatMap(drawSeats)),
+    steps && element('ol', { class: 'steps' }, ...steps.map(drawStep)),
+    findings &&
+      element(
+        'div',
+        { class: 'findings' },
+        ...findings.map(each => (view.isBrief && !each.isUrgent ? drawBriefFinding(each) : drawFinding(each))),
+      ),
+    view.tasks && drawTasks(view.tasks, act),
+    view.lines && drawLines(view.lines, act),
+    items && drawItems(items),
+    view.lanes && drawLanes(view.lanes),
+    treemap && new Treemap(treemap, act).element,
+    table && drawTable(table, title),
+    list && drawLongList(list, title),
     ...commandLines(commands, copy),
-  ];
+  ]);
   if (view.taskId !== undefined) {
     return asTask(section(title, ...parts), view.taskId, title);
   }
@@ -255,12 +256,12 @@ function drawStep({ state, title, detail }: ReportStep): HTMLElement {
 
 function drawFinding(finding: ReportFinding<Button>): HTMLElement {
   const { level, title, items, paragraphs, commands, action, nextActions = [], listedState } = finding;
-  const buttons = [
+  const buttons = presentItems([
     ...[action, ...nextActions].flatMap(each => (each ? [actionButton(each)] : [])),
-    ...(listedState
-      ? [button({ label: l10n.t('Show in Table'), onClick: () => longList?.showOnly(listedState) })]
-      : []),
-  ];
+    listedState
+      ? button({ label: l10n.t('Show in Table'), onClick: () => longList?.showOnly(listedState) })
+      : undefined,
+  ]);
   const words = element(
     'div',
     { class: 'finding-text' },
@@ -292,7 +293,8 @@ function drawItems(items: readonly Prose[], actions: ReportFinding<Button>['item
   const drawItem = (item: Prose, index: number) => {
     const action = actions[index];
     const link = action && drawLink(action);
-    return element('li', {}, ...(link ? [link, ...proseNodes(item.slice(1))] : proseNodes(item)));
+    const nodes = link ? [link, ...proseNodes(item.slice(1))] : proseNodes(item);
+    return element('li', {}, ...nodes);
   };
   return element('ul', { class: 'items' }, ...items.map(drawItem));
 }

@@ -1,3 +1,4 @@
+import { presentItems } from '../../src/core/base/collections';
 import type { Button } from '../../src/report/buttons';
 import { quantityText, shareText } from '../../src/report/quantityText';
 import type { ReportArea, ReportTreemap } from '../../src/report/reportView';
@@ -11,8 +12,8 @@ import { TreemapPicture } from './treemapPicture';
 const firstRows = 10;
 
 /**
- * A picture of areas within areas, with a table of what the current one has. The picture is for the pointer; everything can be done in
- * the table too, which screen readers and the keyboard use.
+ * A picture of areas within areas, with a table of what the current one has. The picture is for the pointer; everything
+ * can be done in the table too, which screen readers and the keyboard use.
  */
 export class Treemap {
   readonly element: HTMLElement;
@@ -129,7 +130,7 @@ export class Treemap {
     const listed = this.showsAll ? parts : parts.slice(0, firstRows);
     this.table.replaceChildren(...listed.map(part => this.row(part)));
     const showAll = { label: l10n.t('Show All {0}', parts.length), onClick: () => this.showAll() };
-    this.more.replaceChildren(...(listed.length < parts.length ? [button(showAll)] : []));
+    this.more.replaceChildren(...presentItems([listed.length < parts.length && button(showAll)]));
     this.describe([]);
     this.picture.show(this.current);
   }
@@ -146,12 +147,10 @@ export class Treemap {
   private describe(path: readonly ReportArea<Button>[]): void {
     const area = path.at(-1);
     const names = path.map(({ name }) => name).join(' › ');
-    const help = [
+    const help = presentItems([
       l10n.t('Click an area to see what is in it. Right-click it for its menu.'),
-      ...(this.current.parts?.some(({ hasGrown }) => hasGrown)
-        ? [l10n.t('Areas with a stronger color have grown.')]
-        : []),
-    ];
+      this.current.parts?.some(({ hasGrown }) => hasGrown) && l10n.t('Areas with a stronger color have grown.'),
+    ]);
     this.hint.textContent = area ? `${names} · ${this.text(area)} · ${this.share(area)}` : help.join(' ');
   }
 
@@ -184,7 +183,9 @@ export class Treemap {
   }
 }
 
-/** The share from which a part is shown instead of its parent at first: `/registry` has nearly all keys of Kubernetes. */
+/**
+ * The share from which a part is shown instead of its parent at first: `/registry` has nearly all keys of Kubernetes.
+ */
 const nearlyAll = 0.9;
 
 function firstTrail(root: ReportArea<Button>): readonly ReportArea<Button>[] {
@@ -192,7 +193,9 @@ function firstTrail(root: ReportArea<Button>): readonly ReportArea<Button>[] {
   for (let area: ReportArea<Button> | undefined = root; area; ) {
     const { parts = [], values }: ReportArea<Button> = area;
     area = parts.find(part => part.parts && (part.values[0] ?? 0) >= (values[0] ?? 0) * nearlyAll);
-    trail.push(...(area ? [area] : []));
+    if (area) {
+      trail.push(area);
+    }
   }
   return trail;
 }

@@ -119,7 +119,8 @@ export class TreemapPicture {
     { color, background }: { readonly color: string; readonly background: string },
   ): void {
     const { x0, y0, x1, y1, depth, data, parent } = rectangle;
-    const [width, tall] = [x1 - x0, y1 - y0];
+    const width = x1 - x0;
+    const tall = y1 - y0;
     if (width < 1 || tall < 1 || (parent && parent.depth > 0 && !isTitled(parent))) {
       return;
     }

@@ -38,7 +38,9 @@ const nameColumns = ['NAME', 'KEY', 'OBJECT'];
 /** These have the color of the problem of their row. */
 const stateColumns = ['STATUS', 'READY', 'REASON', 'ENCRYPTION'];
 
-/** The rows of a table with certain columns. It sends what the user does to the extension, which keeps the selection. */
+/**
+ * The rows of a table with certain columns. It sends what the user does to the extension, which keeps the selection.
+ */
 export class TableGrid {
   private readonly grid: Grid<TableRowView>;
   private readonly digitWidth = measureDigit();

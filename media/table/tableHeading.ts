@@ -12,7 +12,10 @@ import { l10n } from '../ui/l10n';
 export interface TableHeadingOptions {
   filter(text: string): void;
   run(command: 'chooseKind' | 'chooseNamespace' | 'retry'): void;
-  /** Called when the keyboard leaves the filter for the rows. @param isAccepted False if the user has cleared it with Escape. */
+  /**
+   * Called when the keyboard leaves the filter for the rows.
+   * @param isAccepted False if the user has cleared it with Escape.
+   */
   leaveFilter(isAccepted: boolean): void;
 }
 

@@ -45,8 +45,8 @@ const steps = {
 const jump = 0.25;
 
 /**
- * A chart as wide as its element. It is only redrawn for visible changes: a quarter of an hour moves by one pixel in four
- * seconds. Each drawing reads the colors from the theme.
+ * A chart as wide as its element. It is only redrawn for visible changes: a quarter of an hour moves by one pixel in
+ * four seconds. Each drawing reads the colors from the theme.
  */
 export class LineChart {
   readonly element = document.createElement('div');

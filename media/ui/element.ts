@@ -60,7 +60,10 @@ export function setText(node: Node, text: string): void {
   }
 }
 
-/** Replaces the children of an element, but leaves those in place that it already has. They keep the focus, and a click is not lost. */
+/**
+ * Replaces the children of an element, but leaves those in place that it already has. They keep the focus, and a click
+ * is not lost.
+ */
 export function keepChildren(parent: HTMLElement, children: readonly HTMLElement[]): void {
   for (const child of [...parent.children].filter(each => !children.includes(each as HTMLElement))) {
     child.remove();
@@ -77,8 +80,8 @@ const maxEnd = 24;
 const minEnd = 12;
 
 /**
- * Sets a text that is shortened in the middle if it does not fit: keys often differ only in their last part. The element needs
- * the class `cut-text`.
+ * Sets a text that is shortened in the middle if it does not fit: keys often differ only in their last part. The
+ * element needs the class `cut-text`.
  */
 export function setCutText(node: HTMLElement, text: string): void {
   if (node.textContent === text) {

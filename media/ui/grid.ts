@@ -1,3 +1,4 @@
+import { presentItems } from '../../src/core/base/collections';
 import { element, setAttributes } from './element';
 import { l10n } from './l10n';
 import { moveAlongRow } from './moveAlongRow';
@@ -35,7 +36,9 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
   readonly hasTwoLines?: (windowWidth: number) => boolean;
   /** Requests the rows on screen. */
   readonly onView: (viewport: Viewport) => void;
-  /** Called when a different row becomes the active one, or when none is active. Without it, one row is always active. */
+  /**
+   * Called when a different row becomes the active one, or when none is active. Without it, one row is always active.
+   */
   readonly onSelect?: (row: Row | undefined) => void;
   /** Without it, the grid does not follow new rows. */
   readonly onFollow?: (isFollowing: boolean) => void;
@@ -44,14 +47,15 @@ export interface GridOptions<Row, Id extends string> extends RowOptions<Row, Id>
 }
 
 /** The heights of rows in pixels. */
-const [oneLine, twoLines] = [26, 44];
+const oneLine = 26;
+const twoLines = 44;
 /** Rows drawn above and below those on screen. */
 const margin = 6;
 
 /**
- * A list of any number of rows, of which only those on screen exist as elements. At its end it can follow new rows; otherwise
- * it stays at its position. For keyboard and screen reader it is one grid with one active row: the arrow keys change it and
- * reach its buttons, Enter opens it.
+ * A list of any number of rows, of which only those on screen exist as elements. At its end it can follow new rows;
+ * otherwise it stays at its position. For keyboard and screen reader it is one grid with one active row: the arrow keys
+ * change it and reach its buttons, Enter opens it.
  */
 export class Grid<Row extends { readonly id: number }, Id extends string = string> {
   readonly element: HTMLElement;
@@ -244,9 +248,10 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
       'div',
       { class: 'table-row table-header', role: 'row', attributes: { 'aria-rowindex': 1 } },
       ...this.headings.values(),
-      ...(this.options.actions.length > 0
-        ? [element('div', { class: 'table-cell table-actions', role: 'columnheader' }, actions)]
-        : []),
+      ...presentItems([
+        this.options.actions.length > 0 &&
+          element('div', { class: 'table-cell table-actions', role: 'columnheader' }, actions),
+      ]),
     );
   }
 

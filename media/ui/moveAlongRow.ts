@@ -1,6 +1,6 @@
 /**
- * Moves the focus between a grid and the buttons of its active row with the arrow keys, so that a grid of many rows is a single
- * tab stop. Returns true if the key needs no further handling.
+ * Moves the focus between a grid and the buttons of its active row with the arrow keys, so that a grid of many rows is
+ * a single tab stop. Returns true if the key needs no further handling.
  */
 export function moveAlongRow(event: KeyboardEvent, grid: HTMLElement, activeRow: HTMLElement | undefined): boolean {
   const { key, target } = event;

@@ -8,7 +8,9 @@ export interface NavigationHandlers {
   moveAside(): void;
 }
 
-/** Returns the first line of a page: the way back, the main pages, and a menu with the others. Alt+Left goes back, too. */
+/**
+ * Returns the first line of a page: the way back, the main pages, and a menu with the others. Alt+Left goes back, too.
+ */
 export function navigationBar({ strip, menu, marked, back }: Navigation, handlers: NavigationHandlers): HTMLElement {
   const pageLink = ({ page, label }: PageLink) =>
     drawLink(label, () => handlers.open(page), { class: 'page', 'aria-current': page === marked ? 'page' : undefined });

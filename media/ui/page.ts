@@ -77,7 +77,9 @@ export function openPage<C extends Contract, S>(options: PageOptions<C, S>): Pag
   return { host, state: options.state(layout) ? layout : undefined, keep };
 }
 
-/** Restores the focus when it returns from a dialog or a menu of VS Code, because the browser has cleared it by then. */
+/**
+ * Restores the focus when it returns from a dialog or a menu of VS Code, because the browser has cleared it by then.
+ */
 function keepFocus(): void {
   let last: EventTarget | null = null;
   document.addEventListener('focusin', ({ target }) => {

@@ -1,4 +1,6 @@
-/** The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css. */
+/**
+ * The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css.
+ */
 
 import type { Prose } from '../../src/report/reportView';
 import { isBlock } from '../../src/report/reportView';

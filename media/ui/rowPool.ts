@@ -15,8 +15,8 @@ export interface Column<Row, Id extends string = string> {
   /** Returns the tooltip of a cell; by default, its text. */
   readonly hint?: (row: Row) => string;
   /**
-   * Returns true if the row has content in this column. The column is hidden until one row has. Without this function, it is
-   * always visible.
+   * Returns true if the row has content in this column. The column is hidden until one row has. Without this function,
+   * it is always visible.
    */
   readonly isFilled?: (row: Row) => boolean;
   /** False if its heading is no button, although the others are. */

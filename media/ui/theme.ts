@@ -1,6 +1,6 @@
 /**
- * The theme's colors for drawing on a canvas. VS Code sets them as CSS properties of the root element, and updates them when the
- * theme changes.
+ * The theme's colors for drawing on a canvas. VS Code sets them as CSS properties of the root element, and updates them
+ * when the theme changes.
  */
 import { onNextFrame } from './nextFrame';
 

@@ -71,7 +71,8 @@ const signs: Readonly<Record<FieldView['what'], { readonly sign: string; readonl
 
 function drawField({ path, what, before, after }: FieldView): HTMLElement {
   const { sign, label } = signs[what];
-  const [hasBefore, hasAfter] = [before !== undefined, after !== undefined];
+  const hasBefore = before !== undefined;
+  const hasAfter = after !== undefined;
   return element(
     'li',
     { class: `field field-${what}` },

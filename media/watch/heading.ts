@@ -1,3 +1,4 @@
+import { presentItems } from '../../src/core/base/collections';
 import type { FiguresView, StateView, WatchView } from '../../src/protocol/watch';
 import { announcement, button } from '../ui/controls';
 import { element, setCutText, setText } from '../ui/element';
@@ -59,7 +60,9 @@ export function createHeading(onContinue: () => void): Heading {
       if (view.state.next !== shownNext) {
         shownNext = view.state.next;
         next.replaceChildren(
-          ...(shownNext ? [button({ label: continueLabels[shownNext], isPrimary: true, onClick: onContinue })] : []),
+          ...presentItems([
+            shownNext && button({ label: continueLabels[shownNext], isPrimary: true, onClick: onContinue }),
+          ]),
         );
       }
     },

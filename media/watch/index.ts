@@ -228,5 +228,6 @@ function showDetails(id: number, next: DetailsView | undefined): void {
     events.deselect();
     events.focus();
   };
-  details.replaceChildren(...(next ? drawDetails(next, isWritable, { act, close }) : []));
+  const parts = next ? drawDetails(next, isWritable, { act, close }) : [];
+  details.replaceChildren(...parts);
 }

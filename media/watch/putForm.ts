@@ -171,7 +171,8 @@ export class PutForm {
   }
 
   private onInput(event: Event): void {
-    // A page has one history for all its fields. It does not know what was filled in, and would mix that with an earlier key.
+    // A page has one history for all its fields. It does not know what was filled in, and would mix that with an
+    // earlier key.
     if (event instanceof InputEvent && event.inputType.startsWith('history') && event.target === this.key) {
       this.key.value = this.keptKey;
       return;
