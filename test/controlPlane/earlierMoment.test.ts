@@ -56,12 +56,16 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
     await fillLogFile(etcd.endpoints[0] ?? '');
     await etcd.etcdctl(['snapshot', 'save', join(folder, 'backup.db')]);
     await createShop(api, 'shop');
-    for (let [count, end] = [0, Date.now() + workSeconds * 1000]; Date.now() < end; count++) {
+    const end = Date.now() + workSeconds * 1000;
+    for (let count = 0; Date.now() < end; count++) {
       await api.create(configMaps, { metadata: { name: `work-${count}` }, data: { count: String(count) } });
-      await (count % 3 === 2 && api.delete(`${configMaps}/work-${count - 1}`));
+      if (count % 3 === 2) {
+        await api.delete(`${configMaps}/work-${count - 1}`);
+      }
       await sleep(100);
     }
-    const [shop, work] = [await runningShop(api, 'shop'), await names()];
+    const shop = await runningShop(api, 'shop');
+    const work = await names();
     await api.delete('/api/v1/namespaces/shop');
     await eventually('the namespace to be gone', async () => !(await api.get('/api/v1/namespaces/shop')), 120_000);
     await api.create(configMaps, { metadata: { name: 'after-the-mistake' } });
@@ -85,7 +89,9 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       const plan: ReportView = JSON.parse(await shell(`${next} --data-directory '${directory}' -o json`));
       for (const { title, commands = [] } of plan.sections) {
         await shell(commands.join('\n'));
-        await (title.endsWith('Start with the restored data') && etcd.restart());
+        if (title.endsWith('Start with the restored data')) {
+          await etcd.restart();
+        }
       }
     });
 
@@ -98,7 +104,8 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
   it('is rebuilt again from the restored snapshot and the log since', async () => {
     const { etcd } = plane;
     const restored = (await readdir(folder)).find(name => name.endsWith('.db') && name !== 'backup.db') ?? '';
-    const [copy, path] = [join(folder, 'copy'), join(folder, 'again.db')];
+    const copy = join(folder, 'copy');
+    const path = join(folder, 'again.db');
     const readKeys = async (from: RunningEtcd) =>
       JSON.parse(await from.etcdctl(['get', '--prefix', '/registry/', '-w', 'json'])).kvs;
     await plane.whileStopped(async () => {

@@ -202,7 +202,8 @@ describe('findings and restores, with a real API server', function () {
   it('do not call a warning over while a condition of its object has the same reason', async () => {
     const { api } = plane;
     const path = '/api/v1/namespaces/default';
-    const [reason, ago] = ['SyncFailed', (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString()];
+    const reason = 'SyncFailed';
+    const ago = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
     await api.create(`${path}/services`, { metadata: { name: 'stuck' }, spec: { ports: [{ port: 80 }] } });
     await api.create(`${path}/events`, {
       metadata: { name: 'stuck.1' },

@@ -20,7 +20,10 @@ const restored = ['history', 'snapshot', 'log'] as const;
 const control = 'unchanged';
 /** Milliseconds. The controller of volumes checks all of them every 15 seconds (--pvclaimbinder-sync-period). */
 const volumeSyncTime = 16_000;
-/** Milliseconds in each direction, as for an operator far from the cluster. It lets the controllers act between two writes. */
+/**
+ * Milliseconds in each direction, as for an operator far from the cluster. It lets the controllers act between two
+ * writes.
+ */
 const networkDelay = 100;
 
 describe('a namespace that was deleted through a real API server', function () {
@@ -96,7 +99,8 @@ describe('a namespace that was deleted through a real API server', function () {
     await restore('log', '--from', copy);
   });
 
-  // This shows that the other tests can fail. In the order of their keys, claims and Secrets come before the StatefulSet that owns them.
+  // This shows that the other tests can fail. In the order of their keys, claims and Secrets come before the
+  // StatefulSet that owns them.
   it('loses what has an owner if its keys are only written back', async () => {
     for (const { key, value, lease } of formerKeys.keyValues) {
       if (lease === 0n && isInNamespace(key, { namespace: control }, registryPrefixes)) {

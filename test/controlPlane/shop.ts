@@ -10,7 +10,8 @@ const password = Buffer.from('correct horse').toString('base64');
 export type ShopState = Awaited<ReturnType<typeof shopState>>;
 
 export async function createShop(api: ApiClient, namespace: string): Promise<void> {
-  const [core, apps] = [`/api/v1/namespaces/${namespace}`, `/apis/apps/v1/namespaces/${namespace}`];
+  const core = `/api/v1/namespaces/${namespace}`;
+  const apps = `/apis/apps/v1/namespaces/${namespace}`;
   const storage = { storageClassName: namespace, accessModes: ['ReadWriteOnce'] };
   await api.create('/api/v1/namespaces', { metadata: { name: namespace } });
   for (let index = 0; index < replicas; index++) {
@@ -50,7 +51,10 @@ function workload(app: string): object {
   return { replicas, selector: { matchLabels: { app } }, template };
 }
 
-/** Returns what the users of the application depend on, without what is different after a restore: uids and the names of Pods. */
+/**
+ * Returns what the users of the application depend on, without what is different after a restore: uids and the names of
+ * Pods.
+ */
 export async function shopState(api: ApiClient, namespace: string) {
   const core = `/api/v1/namespaces/${namespace}`;
   const live = async (path: string) => (await api.list(path)).filter(({ metadata }) => !metadata.deletionTimestamp);
@@ -101,7 +105,10 @@ export function runningShop(api: ApiClient, namespace: string): Promise<ShopStat
   });
 }
 
-/** Waits until the garbage collector has deleted a new object whose owner does not exist. It has seen all earlier ones by then. */
+/**
+ * Waits until the garbage collector has deleted a new object whose owner does not exist. It has seen all earlier ones
+ * by then.
+ */
 export async function waitForGarbageCollector(api: ApiClient): Promise<void> {
   const configMaps = '/api/v1/namespaces/default/configmaps';
   const ownerReferences = [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'missing', uid: randomUUID() }];

@@ -101,9 +101,9 @@ describe('the gate, with a real API server', function () {
         );
         const name = `${type.kind} of ${type.apiVersion} at ${path}`;
         if (await isRefused(key, value)) {
-          faults.push(
-            ...(type.apiVersion === resource.apiVersion && type.kind === resource.kind ? [`refused: ${name}`] : []),
-          );
+          if (type.apiVersion === resource.apiVersion && type.kind === resource.kind) {
+            faults.push(`refused: ${name}`);
+          }
           continue;
         }
         const { revision } = await store.put(key, value);

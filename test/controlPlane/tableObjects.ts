@@ -1,4 +1,7 @@
-/** Objects in all the states that change a cell of kubectl. No controller may run, because it would replace their status. */
+/**
+ * Objects in all the states that change a cell of kubectl. No controller may run, because it would replace their
+ * status.
+ */
 
 import type { ApiClient } from '../support/controlPlane/apiClient';
 import { retryWhile } from '../support/eventually';
@@ -414,8 +417,12 @@ export async function createTableObjects(api: ApiClient): Promise<void> {
         ...object,
         metadata: { ...object.metadata, name, finalizers: isDeleted ? ['example.com/keep'] : [] },
       });
-      await (object.status && api.patch(`${path}/${name}/status`, { status: object.status }));
-      await (isDeleted && api.delete(`${path}/${name}`));
+      if (object.status) {
+        await api.patch(`${path}/${name}/status`, { status: object.status });
+      }
+      if (isDeleted) {
+        await api.delete(`${path}/${name}`);
+      }
     }
   }
 }

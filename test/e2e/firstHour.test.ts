@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
+import { presentItems } from '../../src/core/base/collections';
 import { eventually } from '../support/eventually';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { historyRow } from './support/history';
@@ -26,7 +27,7 @@ describe('the first hour, without a cluster', () => {
     await pick(page, 'EKS, GKE or AKS');
     await dialog(page).getByText('nobody else can connect to it').waitFor();
     const refused: string[] = [];
-    page.on('console', message => refused.push(...(/style-src/.test(message.text()) ? [message.text()] : [])));
+    page.on('console', message => refused.push(...presentItems([/style-src/.test(message.text()) && message.text()])));
     await pressDialogButton(page, 'Explore a Sample Cluster');
     await panelPage(page).getByRole('button', { name: 'See a Recorded Incident' }).waitFor();
     await screenshot('overview of the sample');

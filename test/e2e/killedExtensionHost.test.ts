@@ -47,7 +47,8 @@ describe('an extension host that is killed', function () {
     await pressDialogButton(page, 'Start Member');
     const findMember = () => startedProcess('--listen-client-urls=unix:');
     await eventually('the local member to listen', async () => existsSync(`/proc/${findMember()?.pid}/cwd/etcd.sock`));
-    const [member, host] = [findMember(), startedProcess('--type=extensionHost')];
+    const member = findMember();
+    const host = startedProcess('--type=extensionHost');
     assert.ok(member && host);
     process.kill(host.pid, 'SIGKILL');
     await eventually('the local member to end', async () => !existsSync(`/proc/${member.pid}/exe`));

@@ -46,8 +46,8 @@ describe('a directory that is opened as a folder', function () {
     await page.evaluate('driver.whenWorkbenchRestored()');
   };
   /**
-   * Confirms the question. In a browser, VS Code can reload before it has finished: then it opens its old address, or a workspace file that it
-   * has not written completely.
+   * Confirms the question. In a browser, VS Code can reload before it has finished: then it opens its old address, or a
+   * workspace file that it has not written completely.
    */
   const openFolder = async (workspaceFile: () => Promise<string>) => {
     const { page } = workbench();

@@ -194,7 +194,9 @@ describe('every reading capability', function () {
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** Each is opened only for its own tests, because a window also searches the open files for what a cluster has lost. */
+  /**
+   * Each is opened only for its own tests, because a window also searches the open files for what a cluster has lost.
+   */
   const openers: Readonly<Record<SubjectName, () => Promise<Subject>>> = {
     'a cluster': () => connect({}),
     'the backups of a cluster': async () => {

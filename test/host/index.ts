@@ -6,7 +6,10 @@ import CountingReporter from '../support/countingReporter';
 import { outputMark } from '../support/outputMark';
 import { noteShownParts } from './shownParts';
 
-/** Called by VS Code in its extension host: runs the chosen host suites, or all of them, and rejects where a test failed. */
+/**
+ * Called by VS Code in its extension host: runs the chosen host suites, or all of them, and rejects where a test
+ * failed.
+ */
 export async function run(): Promise<void> {
   if (process.env.ETCDSCOPE_MARK_OUTPUT === '1') {
     Mocha.reporters.Base.consoleLog = printMarked;

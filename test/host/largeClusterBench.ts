@@ -1,4 +1,7 @@
-/** The part of `npm run bench -- large --window` that runs in VS Code. Prints each time, and the longest block of the extension host. */
+/**
+ * The part of `npm run bench -- large --window` that runs in VS Code. Prints each time, and the longest block of the
+ * extension host.
+ */
 
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -187,7 +187,8 @@ describe('a window and a terminal', function () {
   });
 
   it('take no writes from a file that disagrees with a restored cluster', async () => {
-    const [key, other] = [bytesFromText('/flag'), bytesFromText('/other')];
+    const key = bytesFromText('/flag');
+    const other = bytesFromText('/other');
     const etcd = await startRestorableEtcd();
     const setting = vscode.workspace.getConfiguration(settings.section).get<object[]>(settings.connections) ?? [];
     const write = (...keys: readonly Uint8Array[]) =>

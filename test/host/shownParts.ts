@@ -1,6 +1,6 @@
 /**
- * Reads what the extension under development shows in the status bar and in its views. VS Code has no API for that, so the real items are
- * noted when they are created.
+ * Reads what the extension under development shows in the status bar and in its views. VS Code has no API for that, so
+ * the real items are noted when they are created.
  */
 
 import assert from 'node:assert/strict';
@@ -53,7 +53,8 @@ const pages = new Map<
 function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
   const { webview } = panel;
   const page: NonNullable<ReturnType<typeof pages.get>> = { received: new Map() };
-  const [post, listen] = [webview.postMessage.bind(webview), webview.onDidReceiveMessage];
+  const post = webview.postMessage.bind(webview);
+  const listen = webview.onDidReceiveMessage;
   pages.set(panel, page);
   panel.onDidDispose(() => pages.delete(panel));
   Object.assign(webview, {

@@ -29,8 +29,8 @@ const bytesOf = (text: string | Uint8Array) => (typeof text === 'string' ? bytes
 export const portOf = ({ endpoints: [endpoint = ''] }: RunningEtcd) => Number(new URL(endpoint).port);
 
 /**
- * Starts an etcd and connects the window to it, as `writable`, as `frozen` (read-only) and as `production`. The last two go through
- * proxies, which the cluster does not know of: otherwise, their marks would also apply to the first.
+ * Starts an etcd and connects the window to it, as `writable`, as `frozen` (read-only) and as `production`. The last
+ * two go through proxies, which the cluster does not know of: otherwise, their marks would also apply to the first.
  */
 export async function startTestCluster(): Promise<TestCluster> {
   const etcd = await startEtcd();
@@ -123,8 +123,8 @@ interface Dialog {
 }
 
 /**
- * Stands in for the person before the screen: VS Code refuses modal dialogs while tests run. Answers each dialog with the
- * next of the answers, undefined for closing it, and returns the dialogs that showed.
+ * Stands in for the person before the screen: VS Code refuses modal dialogs while tests run. Answers each dialog with
+ * the next of the answers, undefined for closing it, and returns the dialogs that showed.
  */
 export async function answering<T>(
   context: Mocha.Context,

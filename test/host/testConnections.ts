@@ -11,7 +11,9 @@ export async function setConnections(entries: unknown): Promise<void> {
     .update(settings.connections, entries, vscode.ConfigurationTarget.Global);
 }
 
-/** Connects to what the setting says now. An earlier entry of the same id may still be in force for a moment, and fail. */
+/**
+ * Connects to what the setting says now. An earlier entry of the same id may still be in force for a moment, and fail.
+ */
 export async function untilConnected(connectionId: string): Promise<void> {
   await eventually(`the connection ${connectionId}`, () => connectSoon(connectionId));
 }

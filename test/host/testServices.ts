@@ -1,4 +1,7 @@
-/** What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no command. */
+/**
+ * What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no
+ * command.
+ */
 
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';

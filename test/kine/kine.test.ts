@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText as bytes, emptyBytes } from '../../src/core/base/bytes';
+import { presentItems } from '../../src/core/base/collections';
 import { type KeyValue, nextKey, prefixRange, type RangeRequest } from '../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd, type WatchEvent, type WatchOptions } from '../../src/core/etcd';
 import { KeyCache } from '../../src/core/keyspace/cache/keyCache';
@@ -36,7 +37,7 @@ for (const series of ['0.17', '0.13'] as const) {
       }
       store = await openEtcd({ endpoints: kine.endpoints });
       const health = await store.get(bytes('/registry/health'));
-      const all = [...k3sKeys(), ...added, ...(health ? [health] : [])];
+      const all = presentItems([...k3sKeys(), ...added, health]);
       keys = all.map(({ key }) => key);
       expected = new MemoryReader();
       expected.put(...all.map(({ key, value }) => [key, value] as const));
@@ -105,7 +106,8 @@ for (const series of ['0.17', '0.13'] as const) {
       ];
       const plain = ({ key, value }: KeyValue) => [text(key), text(value)];
       for (const request of requests) {
-        const [actual, wanted] = [await store.range({ ...request, revision }), await expected.range(request)];
+        const actual = await store.range({ ...request, revision });
+        const wanted = await expected.range(request);
         assert.deepEqual(
           [actual.count, actual.keyValues.map(plain), request.countOnly || actual.more],
           [wanted.count, wanted.keyValues.map(plain), request.countOnly || wanted.more],

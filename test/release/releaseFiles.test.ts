@@ -57,7 +57,9 @@ describe('the files of a release', () => {
   });
   after(async () => {
     await etcd?.stop();
-    await (folder && rm(folder, { recursive: true, force: true }));
+    if (folder) {
+      await rm(folder, { recursive: true, force: true });
+    }
   });
 
   /** Together, these use all kinds of thread, WebAssembly and `proto/`. */
@@ -116,7 +118,8 @@ describe('the files of a release', () => {
 
   it('run the helper scripts of tunnels, but no code from their environment', async () => {
     const program = join(folder, 'etcdscope');
-    const [marker, asNode] = [`console.log('MARK'+'ER')`, { ELECTRON_RUN_AS_NODE: '1' }];
+    const marker = `console.log('MARK'+'ER')`;
+    const asNode = { ELECTRON_RUN_AS_NODE: '1' };
     await writeFile(join(folder, 'marker.cjs'), marker);
     const preloaded = await run([program], 'get /app/mode --snapshot state.db', {
       NODE_OPTIONS: '--require ./marker.cjs',
@@ -158,7 +161,8 @@ describe('the files of a release', () => {
   for (const version of nodeVersions) {
     it(`install with npm into an empty folder, and run on Node.js ${version}`, async () => {
       const archive = (await readdir(release)).find(name => name.endsWith('.tgz')) ?? '';
-      const [prefix, runtime] = [join(folder, version), `node-linux-${process.arch}`];
+      const prefix = join(folder, version);
+      const runtime = `node-linux-${process.arch}`;
       const options = ['--prefix', prefix, '--ignore-scripts', '--prefer-offline', '--no-audit'];
       await execute('npm', ['install', ...options, join(release, archive), `${runtime}@${version}`]);
       const installed = join(prefix, 'node_modules');

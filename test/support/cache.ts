@@ -13,8 +13,8 @@ export function cacheDirectory(): string {
 }
 
 /**
- * The folder `name` of the cache. Where it is missing, `make` fills a temporary folder that then takes the name, so that
- * a folder in the cache is complete or absent; a second process that wants it meanwhile waits for the first.
+ * The folder `name` of the cache. Where it is missing, `make` fills a temporary folder that then takes the name, so
+ * that a folder in the cache is complete or absent; a second process that wants it meanwhile waits for the first.
  */
 export async function cachedDirectory(name: string, make: (directory: string) => Promise<void>): Promise<string> {
   const wanted = join(cacheDirectory(), name);
@@ -54,7 +54,10 @@ async function removeIncomplete(wanted: string): Promise<void> {
   }
 }
 
-/** A folder as lock, since making one is atomic; it names its owner, so that a lock left by a dead process is taken over. */
+/**
+ * A folder as lock, since making one is atomic; it names its owner, so that a lock left by a dead process is taken
+ * over.
+ */
 async function withLock<T>(lock: string, action: () => Promise<T>): Promise<T> {
   const deadline = Date.now() + lockTimeoutMilliseconds;
   const owner = join(lock, 'pid');

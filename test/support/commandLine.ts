@@ -31,7 +31,8 @@ export function startCommandLine(
 }
 
 export async function ended(child: ChildProcessWithoutNullStreams): Promise<Ended> {
-  const [output, errors]: [Buffer[], Buffer[]] = [[], []];
+  const output: Buffer[] = [];
+  const errors: Buffer[] = [];
   child.stdout.on('data', chunk => output.push(chunk));
   child.stderr.on('data', chunk => errors.push(chunk));
   const [code] = await once(child, 'close');

@@ -1,13 +1,14 @@
 /**
- * Started by `runCommandLine`: runs one command after another with the built command line. A new process would spend most of its time
- * compiling the same code again.
+ * Started by `runCommandLine`: runs one command after another with the built command line. A new process would spend
+ * most of its time compiling the same code again.
  */
 import { Writable } from 'node:stream';
 import { pathToFileURL } from 'node:url';
 import type { CommandAnswer, CommandRequest } from './commandLine';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-const [output, errors] = [capture('stdout'), capture('stderr')];
+const output = capture('stdout');
+const errors = capture('stderr');
 let runs = 0;
 
 /** Replaces a standard stream for good, because Node's own warnings keep the first one that they use. */

@@ -87,7 +87,9 @@ export default class CountingReporter extends Mocha.reporters.Spec {
     }
   }
 
-  /** Fails a run whose tests left something open, instead of letting it hang; a run without leaks ends before the timer. */
+  /**
+   * Fails a run whose tests left something open, instead of letting it hang; a run without leaks ends before the timer.
+   */
   private watchLeaks(): void {
     setTimeout(() => {
       this.report.failures.push({

@@ -29,8 +29,8 @@ export const submenus = contributes.submenus.map(({ id, label }) => ({
 }));
 
 /**
- * Returns our command with a title or `Category: Title`, and its whole label in the palette if it is there. Returns undefined for the
- * commands of VS Code.
+ * Returns our command with a title or `Category: Title`, and its whole label in the palette if it is there. Returns
+ * undefined for the commands of VS Code.
  */
 export function taskOf(
   name: string,

@@ -6,7 +6,9 @@ import { inspect } from 'node:util';
 /** Milliseconds. */
 const defaultDeadline = 60_000;
 const maxPause = 50;
-/** The pause is this fraction of the time so far: a short wait ends at once, and a long one takes little processor time. */
+/**
+ * The pause is this fraction of the time so far: a short wait ends at once, and a long one takes little processor time.
+ */
 const pauseFraction = 1 / 20;
 const maxSeenCharacters = 1000;
 
@@ -18,8 +20,8 @@ interface Wait {
 const waits = new Set<Wait>();
 
 /**
- * Repeats a check until it passes, and returns its result. A check does not pass if an assertion fails or it returns false; any other error
- * ends the wait. Prefer an assertion, because its message shows the actual value.
+ * Repeats a check until it passes, and returns its result. A check does not pass if an assertion fails or it returns
+ * false; any other error ends the wait. Prefer an assertion, because its message shows the actual value.
  * The types refuse a check that returns undefined only sometimes, which would always pass.
  *
  * @param what Completes the sentence "Waited for …".
@@ -89,8 +91,8 @@ function waitText({ what, seen }: Wait): string {
 }
 
 /**
- * Ends all waits, and returns what each was for. The time limit of a test can come before a deadline, and its checks must not
- * continue during the next test.
+ * Ends all waits, and returns what each was for. The time limit of a test can come before a deadline, and its checks
+ * must not continue during the next test.
  */
 export function abandonWaits(): readonly string[] {
   const texts = [...waits].map(wait => `Still waiting for ${waitText(wait)}`);

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { repositoryRoot } from './repositoryRoot';
 
 /**
- * Compares a text with a file. `npm test -- unit --update` writes the file instead, and the change is reviewed in its diff.
+ * Compares a text with a file. `npm test -- unit --update` writes the file instead, and the change is reviewed in its
+ * diff.
  * @param path in the repository.
  */
 export function assertGolden(path: string, text: string): void {

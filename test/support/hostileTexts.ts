@@ -1,4 +1,7 @@
-/** Texts that mean harm: of any length, each a trap for a parser that goes back, or that looks at the rest again at each step. */
+/**
+ * Texts that mean harm: of any length, each a trap for a parser that goes back, or that looks at the rest again at each
+ * step.
+ */
 
 export interface HostileText {
   readonly name: string;

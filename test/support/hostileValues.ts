@@ -57,7 +57,10 @@ export function largeValues(size = largestValue): ReadonlyMap<string, Uint8Array
   ]);
 }
 
-/** A container's limit (spec.containers[].resources.limits) with a name of half the size, and fields that no quantity has. */
+/**
+ * A container's limit (spec.containers[].resources.limits) with a name of half the size, and fields that no quantity
+ * has.
+ */
 function limitWithUnknownFields(size: number): Uint8Array {
   const quantity = bytesFromText('z\u0001a'.repeat(Math.ceil(size / 6)));
   const limit = concatBytes(text(1, 'a'.repeat(size / 2)), lengthDelimited(2, quantity));

@@ -355,7 +355,10 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
   { name: 'raw bytes', run: value => labelledPlaintext(value, decodeValue(emptyBytes, value)) },
 ];
 
-/** So much of a text that its JSON is as long as the text: a control character takes six, and etcd takes no longer value. */
+/**
+ * So much of a text that its JSON is as long as the text: a control character takes six, and etcd takes no longer
+ * value.
+ */
 function cutForJson(text: string): string {
   return text.slice(0, (text.length * text.length) / JSON.stringify(text).length);
 }

@@ -1,4 +1,7 @@
-/** Begins a task of the extension and stops in the middle, so that a test can kill it there. `startWork` runs it as a separate process. */
+/**
+ * Begins a task of the extension and stops in the middle, so that a test can kill it there. `startWork` runs it as a
+ * separate process.
+ */
 import { spawn } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';

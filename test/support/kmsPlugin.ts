@@ -1,4 +1,6 @@
-/** A KMS v2 plugin as an API server would be given one: a gRPC server on a unix socket that encrypts with AES-256-GCM. */
+/**
+ * A KMS v2 plugin as an API server would be given one: a gRPC server on a unix socket that encrypts with AES-256-GCM.
+ */
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { chmod } from 'node:fs/promises';
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';

@@ -10,7 +10,9 @@ export interface TestObject {
   readonly name: string;
   readonly protobuf: Uint8Array;
   readonly yaml: string;
-  /** What a server of the newest release prints of it. Older releases' objects may have a form of their own for that. */
+  /**
+   * What a server of the newest release prints of it. Older releases' objects may have a form of their own for that.
+   */
   readonly json: unknown;
   readonly jsonOfItsRelease: unknown;
 }
@@ -23,8 +25,8 @@ interface DebianPackages {
 }
 
 /**
- * Kubernetes' API test data by release (`HEAD`, `v1.35.0`, …), from Debian's golang-k8s-api-dev of sid, fetched into the
- * cache on first use. Skips the test or suite, with the reason, where it cannot be had.
+ * Kubernetes' API test data by release (`HEAD`, `v1.35.0`, …), from Debian's golang-k8s-api-dev of sid, fetched into
+ * the cache on first use. Skips the test or suite, with the reason, where it cannot be had.
  */
 export async function kubernetesTestData(context: Context): Promise<ReadonlyMap<string, readonly TestObject[]>> {
   try {

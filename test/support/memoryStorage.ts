@@ -1,4 +1,6 @@
-/** Stands in for what VS Code stores for an extension: its memory, which holds whatever JSON can say, or its secrets. */
+/**
+ * Stands in for what VS Code stores for an extension: its memory, which holds whatever JSON can say, or its secrets.
+ */
 export function memoryStorage() {
   const stored = new Map<string, string>();
   const set = async (name: string, value: unknown) => {

@@ -1,6 +1,7 @@
 /**
- * A model of a cluster under repair: what each step does to the members, and what would be observed then. It is no mock of etcd for the
- * code under test, but a statement of etcd's rules, so that all combinations of faults can be tried. Real nodes check it: see test/nodes.
+ * A model of a cluster under repair: what each step does to the members, and what would be observed then. It is no mock
+ * of etcd for the code under test, but a statement of etcd's rules, so that all combinations of faults can be tried.
+ * Real nodes check it: see test/nodes.
  */
 
 import { EtcdscopeError } from '../../src/core/base/errors';

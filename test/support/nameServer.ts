@@ -17,7 +17,9 @@ export interface Zone {
 }
 
 export interface NameServer {
-  /** A command that runs the command after it with its own /etc/resolv.conf. The settings of this machine do not change. */
+  /**
+   * A command that runs the command after it with its own /etc/resolv.conf. The settings of this machine do not change.
+   */
   readonly launcher: readonly string[];
   stop(): Promise<void>;
 }
@@ -26,7 +28,10 @@ const headerBytes = 12;
 const addressType = 1;
 const serviceType = 33;
 
-/** @throws {UnavailableError} without the right to listen on port 53, which resolv.conf cannot change, or to create namespaces. */
+/**
+ * @throws {UnavailableError} without the right to listen on port 53, which resolv.conf cannot change, or to create
+ * namespaces.
+ */
 export async function startNameServer(zone: Zone): Promise<NameServer> {
   const address = `127.53.${randomInt(256)}.${randomInt(1, 255)}`;
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-dns-'));

@@ -1,7 +1,8 @@
 /**
- * What PowerShell does with the commands that we write, because most machines that run these tests have none. Only what such commands use;
- * anything else is an error. Sources: the code of PowerShell 6.0.0-alpha.9, which behaves as Windows PowerShell 5.1 (tokenizer.cs,
- * NativeCommandParameterBinder.cs, NativeCommandProcessor.cs), and "Parsing C command-line arguments" of Microsoft's C runtime.
+ * What PowerShell does with the commands that we write, because most machines that run these tests have none. Only what
+ * such commands use; anything else is an error. Sources: the code of PowerShell 6.0.0-alpha.9, which behaves as Windows
+ * PowerShell 5.1 (tokenizer.cs, NativeCommandParameterBinder.cs, NativeCommandProcessor.cs), and "Parsing C
+ * command-line arguments" of Microsoft's C runtime.
  */
 export interface ProgramRun {
   /** The arguments that a program receives, with its own name. */
@@ -92,7 +93,9 @@ function parsedByProgram(line: string): readonly string[] {
       word = (word ?? '') + '\\'.repeat(backslashes.length / 2) + (backslashes.length % 2 === 1 ? '"' : '');
       isQuoted = backslashes.length % 2 === 1 ? isQuoted : !isQuoted;
     } else if (!isQuoted && /[ \t]/.test(part)) {
-      found.push(...(word === undefined ? [] : [word]));
+      if (word !== undefined) {
+        found.push(word);
+      }
       word = undefined;
     } else {
       word = (word ?? '') + part;

@@ -1,6 +1,7 @@
 /**
- * Fetches or builds a program into the cache, so that no test waits for it: `node prepare.js etcd-3.7`. If this machine cannot have it, the
- * report says why, and the suites that need it are skipped. In CI, where nobody reads a green run, that is a failure.
+ * Fetches or builds a program into the cache, so that no test waits for it: `node prepare.js etcd-3.7`. If this machine
+ * cannot have it, the report says why, and the suites that need it are skipped. In CI, where nobody reads a green run,
+ * that is a failure.
  */
 
 import { findChromium } from './browser/chromium';

@@ -5,7 +5,9 @@ import { join } from 'node:path';
 export interface RunOptions {
   readonly cwd?: string;
   readonly environment?: NodeJS.ProcessEnv;
-  /** Prints the output as it comes, so that whoever runs this process sees that a long download or build makes progress. */
+  /**
+   * Prints the output as it comes, so that whoever runs this process sees that a long download or build makes progress.
+   */
   readonly isEchoed?: boolean;
 }
 

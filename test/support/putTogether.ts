@@ -4,8 +4,8 @@ export interface Put {
 }
 
 /**
- * One transaction of up to 128 puts, by etcd's JSON gateway: all its events have one revision. Many of these bring keys into
- * a store faster than one put after another.
+ * One transaction of up to 128 puts, by etcd's JSON gateway: all its events have one revision. Many of these bring keys
+ * into a store faster than one put after another.
  */
 export async function putTogether(endpoint: string, puts: readonly Put[]): Promise<void> {
   const success = puts.map(({ key, value }) => ({

@@ -1,7 +1,10 @@
 import { capabilities, capabilityNames } from '../../src/capabilities';
 import { examples } from '../../src/cli/help';
 
-/** Returns the first example of each command that reads a live cluster. None of them names a source, and each has an end. */
+/**
+ * Returns the first example of each command that reads a live cluster. None of them names a source, and each has an
+ * end.
+ */
 export async function listReadingCommands(): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const name of capabilityNames) {

@@ -56,7 +56,8 @@ export class WrittenHistory implements WriteHistory {
 
   /** Deletes the key if there is no value. */
   write(id: string, given?: Uint8Array | string, lease = 0n): void {
-    const [before, value] = [this.current.get(id), given === undefined ? undefined : Buffer.from(given)];
+    const before = this.current.get(id);
+    const value = given === undefined ? undefined : Buffer.from(given);
     const putAction = before ? 'changed' : 'created';
     this.writes.push({
       id,
@@ -67,7 +68,11 @@ export class WrittenHistory implements WriteHistory {
       value: () => value,
       before: () => before?.value,
     });
-    void (value ? this.current.set(id, { value, lease }) : this.current.delete(id));
+    if (value) {
+      this.current.set(id, { value, lease });
+    } else {
+      this.current.delete(id);
+    }
   }
 
   /** Changes an object in its stored format. */

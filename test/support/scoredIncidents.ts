@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { presentItems } from '../../src/core/base/collections';
 import { repositoryRoot } from './repositoryRoot';
 
 /** A recording with one incident, as the person who staged it has described it. */
@@ -30,7 +31,7 @@ export function listQuestions(): readonly Question[] {
         '-o',
         'json',
       ];
-      const commands = [['changes'], ...(incident.victim ? [['why', incident.victim]] : [])];
+      const commands = presentItems([['changes'], incident.victim ? ['why', incident.victim] : undefined]);
       return commands.map(command => ({ ...incident, name, args: [...command, ...options] }));
     },
   );

@@ -38,7 +38,7 @@ export function edited(object: JsonObject, path: FieldPath, value: JsonValue | u
     }
     const inner = inside((outer as JsonObject | undefined)?.[name], rest);
     if (Array.isArray(outer)) {
-      return outer.toSpliced(Number(name), 1, ...(inner === undefined ? [] : [inner]));
+      return inner === undefined ? outer.toSpliced(Number(name), 1) : outer.toSpliced(Number(name), 1, inner);
     }
     const { [name]: _, ...others } = (outer ?? {}) as JsonObject;
     return inner === undefined ? others : { ...(outer as JsonObject), [name]: inner };

@@ -1,4 +1,6 @@
-/** What benchmarks share: turns with a rival and with other builds, a process for each measurement, medians and spreads. */
+/**
+ * What benchmarks share: turns with a rival and with other builds, a process for each measurement, medians and spreads.
+ */
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { cpus } from 'node:os';
@@ -27,13 +29,18 @@ export interface Comparison {
 /** This checkout, and the one that `npm run bench -- NAME --beside FOLDER` names. */
 export const builds: readonly string[] = [repositoryRoot, process.env.ETCDSCOPE_BESIDE ?? []].flat();
 
-/** Measures turn by turn, so that what else the machine does falls on all alike. Prints a line of JSON for each work and build. */
+/**
+ * Measures turn by turn, so that what else the machine does falls on all alike. Prints a line of JSON for each work and
+ * build.
+ */
 export async function compare({ bench, rival, works, rounds = 3 }: Comparison): Promise<void> {
   const ofRival: Figures[] = [];
   const rows = works.flatMap(work => builds.map(build => ({ work, build, measured: [] as Figures[] })));
   for (let round = 0; round < rounds; round++) {
     const base = rival && (await timed(rival.run));
-    ofRival.push(...(base ? [base] : []));
+    if (base) {
+      ofRival.push(base);
+    }
     // Whoever follows the rival meets a server that is still collecting its garbage.
     for (const { work, build, measured } of round % 2 === 0 ? rows : rows.toReversed()) {
       const figures = await work.run(build);
@@ -78,8 +85,8 @@ export function median(numbers: readonly number[]): number {
 type Times = {
   readonly milliseconds: number;
   /**
-   * The milliseconds that the work would take if it kept all processors busy, the server's part included. More threads or requests at once
-   * cannot go below it; only less work can. It requires a quiet machine.
+   * The milliseconds that the work would take if it kept all processors busy, the server's part included. More threads
+   * or requests at once cannot go below it; only less work can. It requires a quiet machine.
    */
   readonly onAllProcessors: number;
 };
@@ -103,7 +110,10 @@ function busyMilliseconds(): number {
   return all.reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0) / all.length;
 }
 
-/** Runs a script that ends with {@link measureOnce} in a new process, so that its memory and its compiled code are its own. */
+/**
+ * Runs a script that ends with {@link measureOnce} in a new process, so that its memory and its compiled code are its
+ * own.
+ */
 export async function inOwnProcess(script: string, build: string, ...args: string[]): Promise<Figures | undefined> {
   const { stdout } = await promisify(execFile)(process.execPath, [script, build, ...args]);
   return JSON.parse(stdout) ?? undefined;
@@ -111,7 +121,10 @@ export async function inOwnProcess(script: string, build: string, ...args: strin
 
 export type Core = typeof import('../../src/core');
 
-/** The other end of {@link inOwnProcess}. `measure` gets `core` as it ships in that build, whose threads load one file and not one a module. */
+/**
+ * The other end of {@link inOwnProcess}. `measure` gets `core` as it ships in that build, whose threads load one file
+ * and not one a module.
+ */
 export function measureOnce(measure: (core: Core, ...args: string[]) => Promise<Figures | undefined>): void {
   const [build = '', ...args] = process.argv.slice(2);
   measure(createRequire(__filename)(join(build, 'dist/core.cjs')), ...args).then(

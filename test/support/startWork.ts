@@ -12,7 +12,9 @@ export interface StartedWork {
   kill(): Promise<void>;
 }
 
-/** Starts a process with a task of the extension, and returns when it is in the middle of it, see interruptedWork.ts. */
+/**
+ * Starts a process with a task of the extension, and returns when it is in the middle of it, see interruptedWork.ts.
+ */
 export async function startWork(
   work: WorkName,
   options: WorkOptions,

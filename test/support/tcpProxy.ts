@@ -26,7 +26,8 @@ export interface TcpProxy {
   /** Replaces a text once, the next time that it goes to the client in one piece. Both have the same length. */
   replaceOnce(text: string, replacement: string): void;
   /**
-   * Once a request matches, its connection passes nothing to the client any more. The request itself still arrives, unless `isLost`.
+   * Once a request matches, its connection passes nothing to the client any more. The request itself still arrives,
+   * unless `isLost`.
    */
   loseResponseTo(matches: (request: Buffer) => boolean, options?: { readonly isLost: boolean }): void;
   /** From now on, a request that matches closes its connection and does not arrive. */

@@ -8,7 +8,10 @@ type Texts = Readonly<Record<string, string>>;
 
 const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
 
-/** Returns the first argument of every `l10n.t`, in the order of the files, so that a translator finds related texts together. */
+/**
+ * Returns the first argument of every `l10n.t`, in the order of the files, so that a translator finds related texts
+ * together.
+ */
 function textsOfCode(): Texts {
   const files = ['src', 'media'].flatMap(folder =>
     readdirSync(join(repositoryRoot, folder), { recursive: true, encoding: 'utf8' }).map(name => join(folder, name)),

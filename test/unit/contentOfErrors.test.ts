@@ -128,7 +128,9 @@ describe('an error', () => {
   });
 });
 
-/** Checks what goes to the log and to notifications, and also all else that VS Code or a caller could print or store. */
+/**
+ * Checks what goes to the log and to notifications, and also all else that VS Code or a caller could print or store.
+ */
 function checkError(error: unknown): void {
   assert.ok(isEtcdscopeError(error), String(error));
   const { sentence, summary } = errorTexts()[error.code];

@@ -1,6 +1,7 @@
 /**
- * Tells the timeline of a write-ahead log, beside replaying it alone. The log has the values of a recorded cluster, for 1,000 nodes: of each
- * 1,000 writes, 35 are a rollout, 100 are Events and the status of Pods and nodes, and the others renew Leases.
+ * Tells the timeline of a write-ahead log, beside replaying it alone. The log has the values of a recorded cluster, for
+ * 1,000 nodes: of each 1,000 writes, 35 are a rollout, 100 are Events and the status of Pods and nodes, and the others
+ * renew Leases.
  *
  *   npm run bench -- changes [WRITES] [--beside FOLDER]
  */
@@ -20,15 +21,14 @@ const writesAFile = 50_000;
 const writesASecond = 115;
 
 function* writesOf(recorded: readonly RecordedWrite[]): Generator<RecordedWrite, never> {
-  const [quiet, rollout] = [recorded.slice(0, 502), recorded.slice(502, 537)];
+  const quiet = recorded.slice(0, 502);
+  const rollout = recorded.slice(502, 537);
   const last = (prefix: string) =>
     Buffer.from(quiet.findLast(([key]) => key.startsWith(`/registry/${prefix}`))?.[1] ?? []);
-  const [lease, pod, node, event] = [
-    last('leases/kube-node-lease/'),
-    last('pods/'),
-    last('minions/'),
-    last('events/shop/'),
-  ];
+  const lease = last('leases/kube-node-lease/');
+  const pod = last('pods/');
+  const node = last('minions/');
+  const event = last('events/shop/');
   const start = Math.floor(Date.parse((decodeValue(lease, lease).object as AnyObject).spec.renewTime) / 1000);
   const seconds = (time: number) => message({ 1: time });
   const renewed = lease.lastIndexOf(seconds(start));
@@ -36,7 +36,8 @@ function* writesOf(recorded: readonly RecordedWrite[]): Generator<RecordedWrite,
     /^\/registry\/(deployments|replicasets|pods|endpointslices)\/shop\/web/.test(key),
   );
   for (let count = 0, leases = 0; ; count++) {
-    const [round, at] = [Math.floor(count / 1000), count % 1000];
+    const round = Math.floor(count / 1000);
+    const at = count % 1000;
     if (at === 0) {
       // The namespace of the rollout has the state before it.
       const writes = [...new Map(earlier), ...rollout];

@@ -10,9 +10,11 @@ const peakMegabytes = (): number => {
 setInterval(peakMegabytes, 10).unref();
 
 measureOnce(async (core, folder = '') => {
-  const [before, start] = [peakMegabytes(), performance.now()];
+  const before = peakMegabytes();
+  const start = performance.now();
   const log = await core.openWriteAheadLog(folder);
-  const [replayMegabytes, replayed] = [peakMegabytes() - before, performance.now()];
+  const replayMegabytes = peakMegabytes() - before;
+  const replayed = performance.now();
   const { lines, writes } = await core.whatChanged(log);
   const timeline = performance.now() - replayed;
   await log.close();

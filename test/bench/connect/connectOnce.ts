@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-// The extension host has loaded these before any extension (microsoft/vscode, src/vs/workbench/api/node/proxyResolver.ts).
+// The extension host has loaded these before any extension (microsoft/vscode,
+// src/vs/workbench/api/node/proxyResolver.ts).
 import 'node:http';
 import 'node:https';
 import 'node:net';
@@ -19,7 +20,10 @@ export interface Connecting {
   readonly usesEtcd3?: boolean;
 }
 
-/** `milliseconds` is all the time in which the process could do nothing else; `longestBlock` is the longest delay of a timer. */
+/**
+ * `milliseconds` is all the time in which the process could do nothing else; `longestBlock` is the longest delay of a
+ * timer.
+ */
 async function measure(work: () => Promise<void>): Promise<Figures> {
   // Node measures the utilization only after the first turn of its event loop.
   await new Promise(resolve => setTimeout(resolve, 20));
@@ -45,7 +49,10 @@ async function measure(work: () => Promise<void>): Promise<Figures> {
   };
 }
 
-/** The time on a processor, which other processes change little. In nanoseconds there (Linux, Documentation/scheduler/sched-stats.rst). */
+/**
+ * The time on a processor, which other processes change little. In nanoseconds there (Linux,
+ * Documentation/scheduler/sched-stats.rst).
+ */
 function threadMilliseconds(): number {
   return process.platform === 'linux' ? Number(readFileSync('/proc/self/schedstat', 'utf8').split(' ')[0]) / 1e6 : 0;
 }

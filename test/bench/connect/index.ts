@@ -1,5 +1,6 @@
 /**
- * How long the first connection of a window blocks the extension host: in all, and at most at a time. Each time in a new process.
+ * How long the first connection of a window blocks the extension host: in all, and at most at a time. Each time in a
+ * new process.
  *
  *   npm run bench -- connect [rounds] [--beside FOLDER]
  */
@@ -9,7 +10,9 @@ import { startEtcd } from '../../support/etcd';
 import { compare, inOwnProcess } from '../../support/sideBySide';
 import type { Connecting } from './connectOnce';
 
-/** What the extension host of VS Code 1.139 imports at its start (out/vs/workbench/api/node/extensionHostProcess.js). */
+/**
+ * What the extension host of VS Code 1.139 imports at its start (out/vs/workbench/api/node/extensionHostProcess.js).
+ */
 const ofHost = 'assert child_process crypto events fs fs/promises http net os stream url util zlib'
   .split(' ')
   .map(name => `node:${name}`);

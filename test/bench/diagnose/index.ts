@@ -1,6 +1,6 @@
 /**
- * Diagnoses the log of a busy, slow member, beside `jq` selecting its warnings. The lines are those of the recorded cases: three of four are
- * slow requests and their traces, as in the large logs of real clusters.
+ * Diagnoses the log of a busy, slow member, beside `jq` selecting its warnings. The lines are those of the recorded
+ * cases: three of four are slow requests and their traces, as in the large logs of real clusters.
  *
  *   npm run bench -- diagnose [megabytes]
  */

@@ -1,5 +1,6 @@
 /**
- * Prints what the main tasks take over a link with a round trip of 80 ms, and what they cost the cluster. See docs/performance.md.
+ * Prints what the main tasks take over a link with a round trip of 80 ms, and what they cost the cluster. See
+ * docs/performance.md.
  *
  *   npm run bench -- distance [small] [large] [history] [window] [--beside FOLDER]
  */
@@ -11,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { emptyBytes } from '../../../src/core/base/bytes';
+import { presentItems } from '../../../src/core/base/collections';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { runCommand } from '../../e2e/support/quickInput';
@@ -27,9 +29,13 @@ import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 import { measureNode, measureProgram } from '../large/measureProgram';
 
 const roundTrip = 80;
-/** The time that this much more distance adds shows the round trips in sequence, whatever the machine needs for the rest. */
+/**
+ * The time that this much more distance adds shows the round trips in sequence, whatever the machine needs for the
+ * rest.
+ */
 const addedRoundTrip = 320;
-const [settling, minute] = [10_000, 60_000];
+const settling = 10_000;
+const minute = 60_000;
 
 interface Far {
   readonly etcd: RunningEtcd;
@@ -43,7 +49,9 @@ const parts = { small, large, history, window };
 export async function run(args: readonly string[]): Promise<void> {
   console.log('| Work | This build | Beside | Aim |\n|---|---|---|---|');
   for (const [name, measure] of Object.entries(parts)) {
-    await (args.length === 0 || args.includes(name) ? measure() : undefined);
+    if (args.length === 0 || args.includes(name)) {
+      await measure();
+    }
   }
 }
 
@@ -107,15 +115,16 @@ async function withCost({ etcd }: Far, work: () => Promise<Figures>) {
   };
   const writer = spawn(process.execPath, [join(__dirname, 'otherWriter.js'), ...etcd.endpoints]);
   await once(writer.stdout, 'data');
-  const [writing, before] = [ended(writer), await readUsage()];
+  const writing = ended(writer);
+  const before = await readUsage();
   const { milliseconds, megabytes } = await work().finally(() => writer.stdin.end());
   const after = await readUsage();
-  const figures = [
+  const figures = presentItems([
     `${rounded(milliseconds / 1000)} s`,
-    ...(megabytes ? [`client ${rounded(megabytes)} MB`] : []),
+    megabytes ? `client ${rounded(megabytes)} MB` : undefined,
     `server ${rounded((after.bytes - before.bytes) / 1e9)} GB and ${rounded(after.seconds - before.seconds)} s`,
     `p99 ${rounded(Number((await writing).stdout))} ms`,
-  ];
+  ]);
   return { milliseconds, text: figures.join(', ') };
 }
 
@@ -162,7 +171,8 @@ async function printIdleTree(far: Far): Promise<void> {
 }
 
 function history(): Promise<void> {
-  const [revisions, writers] = [50_000, 50];
+  const revisions = 50_000;
+  const writers = 50;
   return withObjects(7000, async far => {
     const store = await openEtcd({ endpoints: far.etcd.endpoints });
     const { keyValues } = await store.range(prefixRange(emptyBytes));

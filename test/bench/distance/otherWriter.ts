@@ -1,4 +1,7 @@
-/** Writes a key every 50 ms until its input closes, then prints the 99th percentile in milliseconds. The link would delay it in the same process. */
+/**
+ * Writes a key every 50 ms until its input closes, then prints the 99th percentile in milliseconds. The link would
+ * delay it in the same process.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';

@@ -1,7 +1,7 @@
 /**
- * Times what happens while the user types in a Deployment of 5,000 lines, without VS Code and without the pause before a check. Prints a
- * line of JSON for each: the first time, which loads code, the median and the slowest of the others, and for how
- * long the event loop was blocked.
+ * Times what happens while the user types in a Deployment of 5,000 lines, without VS Code and without the pause before
+ * a check. Prints a line of JSON for each: the first time, which loads code, the median and the slowest of the others,
+ * and for how long the event loop was blocked.
  *
  *   npm run bench -- editing [lines]
  */

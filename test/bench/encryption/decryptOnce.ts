@@ -35,7 +35,10 @@ measureOnce(async (core, name) => {
   const ratios: number[] = [];
   for (let turn = -firstTurns; turn < turns; turn++) {
     // In this order, each collects the garbage of the other once.
-    const [ours1, alone1, alone2, ours2] = [await time(ours), await time(alone), await time(alone), await time(ours)];
+    const ours1 = await time(ours);
+    const alone1 = await time(alone);
+    const alone2 = await time(alone);
+    const ours2 = await time(ours);
     if (turn >= 0) {
       times.push((ours1 + ours2) / 2);
       ratios.push((ours1 + ours2) / (alone1 + alone2));

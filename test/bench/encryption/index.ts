@@ -1,6 +1,6 @@
 /**
- * How long an audit of Secrets takes on a real etcd, beside etcdctl reading the same range; and how fast values decrypt,
- * beside Node's ciphers alone.
+ * How long an audit of Secrets takes on a real etcd, beside etcdctl reading the same range; and how fast values
+ * decrypt, beside Node's ciphers alone.
  *
  *   npm run bench -- encryption [secrets] [--beside FOLDER]
  *

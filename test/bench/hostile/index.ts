@@ -1,6 +1,6 @@
 /**
- * Times everything that reads hostile text, with the slowest of many texts as large as etcd takes. Prints a line of JSON
- * for each, in processor time, with what VS Code would be blocked for: longer texts of some go to a thread.
+ * Times everything that reads hostile text, with the slowest of many texts as large as etcd takes. Prints a line of
+ * JSON for each, in processor time, with what VS Code would be blocked for: longer texts of some go to a thread.
  *
  *   npm run bench -- hostile [bytes] [what, in part]
  */

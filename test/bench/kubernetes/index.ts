@@ -166,7 +166,10 @@ function measureHostile(values: readonly Uint8Array[], count: number): void {
   }
 }
 
-/** Milliseconds. Read twice as a clock, which costs little; anything suspicious by the processor's time, the least of a few. */
+/**
+ * Milliseconds. Read twice as a clock, which costs little; anything suspicious by the processor's time, the least of a
+ * few.
+ */
 function timeOfDecoding(value: Uint8Array): number {
   const start = performance.now();
   core.decodeValue(emptyBytes, value);

@@ -3,7 +3,8 @@
  *
  *   npm run bench -- large [--objects N] [--rounds N] [--only PATTERN] [--more] [--yaml] [--window] [--beside FOLDER]
  *
- * The aims `toBeside` are for a FOLDER with commit 4139c269. `--more` adds searches, exports, backups and short commands.
+ * The aims `toBeside` are for a FOLDER with commit 4139c269. `--more` adds searches, exports, backups and short
+ * commands.
  */
 
 import { spawn } from 'node:child_process';
@@ -21,10 +22,12 @@ import { measureNode, measureProgram } from './measureProgram';
 const why = 'why deploy/web -n shop';
 const key = '/registry/deployments/shop/web';
 /** Few objects match, so that both searches read all of them. */
-const [inValues, inFields] = ['search postgres --in values', 'search spec.replicas>50 --in fields'];
+const inValues = 'search postgres --in values';
+const inFields = 'search spec.replicas>50 --in fields';
 
 export async function run(args: string[]): Promise<void> {
-  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean' } as const;
   const { values } = parseArgs({
     args,
     options: { objects: text, rounds: text, only: text, more: flag, yaml: flag, window: flag },
@@ -33,7 +36,8 @@ export async function run(args: string[]): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'etcdscope-large-'));
   const etcd = await startEtcd({ quota: 16e9 });
   const [endpoint = ''] = etcd.endpoints;
-  const [file, saved] = [join(folder, 'large.db'), join(folder, 'saved.db')];
+  const file = join(folder, 'large.db');
+  const saved = join(folder, 'saved.db');
   const cluster = [`--endpoints=${endpoint}`, '--command-timeout=600s'];
   const etcdctl = (...words: string[]) => measureProgram(etcd.binaries.etcdctl, ...cluster, ...words);
   const own = (name: string, aim: Work['aim'], source = cluster): Work => ({
@@ -44,7 +48,9 @@ export async function run(args: string[]): Promise<void> {
   const ofFile = (name: string, aim: Work['aim']) => own(`${name} --snapshot`, aim, [file]);
   const beside = async (name: string, run: () => Promise<unknown>, all: readonly Work[], times = Number(rounds)) => {
     const works = all.filter(work => new RegExp(only).test(work.name));
-    await (works.length > 0 && compare({ bench: 'large', rounds: times, rival: { name, run }, works }));
+    if (works.length > 0) {
+      await compare({ bench: 'large', rounds: times, rival: { name, run }, works });
+    }
   };
   try {
     await fillLargeCluster(endpoint, Number(objects), yaml);

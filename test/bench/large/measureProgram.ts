@@ -12,7 +12,8 @@ export function measureNode(...args: string[]): Promise<Figures> {
 export async function measureProgram(program: string, ...args: string[]): Promise<Figures> {
   const stop = stopwatch();
   const child = spawn(program, args, { env: plainEnvironment(), stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
-  const [errors, peaks]: [string[], string[]] = [[], []];
+  const errors: string[] = [];
+  const peaks: string[] = [];
   child.stderr?.on('data', part => errors.push(part));
   child.stdio[3]?.on('data', part => peaks.push(part));
   const [code] = await once(child, 'close');

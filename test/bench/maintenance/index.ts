@@ -72,7 +72,9 @@ async function freeByEtcdctl({ etcdctl }: RunningEtcd): Promise<void> {
   await etcdctl([patience, 'defrag']);
 }
 
-/** Writes one key after another. `longestPause` returns the longest time between two successful writes, in milliseconds. */
+/**
+ * Writes one key after another. `longestPause` returns the longest time between two successful writes, in milliseconds.
+ */
 async function writeAndWatchPauses(endpoints: readonly string[]) {
   const store = await openEtcd({ endpoints });
   let isStopped = false;

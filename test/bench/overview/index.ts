@@ -1,7 +1,7 @@
 /**
- * How long the Overview of three members with the state of a Kubernetes cluster takes until it has its frame with the kept results, until
- * Members and Space have a figure, and until it is complete, beside the slowest single call that it makes.
- * The time that VS Code takes to open a tab is not included.
+ * How long the Overview of three members with the state of a Kubernetes cluster takes until it has its frame with the
+ * kept results, until Members and Space have a figure, and until it is complete, beside the slowest single call that it
+ * makes. The time that VS Code takes to open a tab is not included.
  *
  *   npm run bench -- overview [turns] [milliseconds that each call is delayed]
  */
@@ -88,7 +88,9 @@ function timed<T extends object>(target: T, calls: number[], delay: number): T {
         // `prepare` sends no request on a direct connection.
         if (result instanceof Promise && name !== 'prepare') {
           return result.finally(async () => {
-            await (delay > 0 && sleep(delay));
+            if (delay > 0) {
+              await sleep(delay);
+            }
             calls.push(performance.now() - started);
           });
         }

@@ -1,5 +1,6 @@
 /**
- * Works by mouse, with the pauses of a person, on a cluster that is busy and 80 ms away, and counts what goes wrong. It takes half an hour.
+ * Works by mouse, with the pauses of a person, on a cluster that is busy and 80 ms away, and counts what goes wrong. It
+ * takes half an hour.
  *
  *   npm run bench -- production [edits] [menu commands]
  */
@@ -103,7 +104,8 @@ async function edit(page: Page, { store }: Production, count: number): Promise<v
   await openRow(treeRow(page, 'web'));
   await waitForEditorText(page, 'kind: Deployment');
   const { modRevision: startRevision } = (await store.get(bytesFromText(busyDeployment))) ?? assert.fail();
-  let [saved, lost] = [0, 0];
+  let saved = 0;
+  let lost = 0;
   for (let value = 1000; value < 1000 + count; value++) {
     await typeAndSave(value, 'revisionHistoryLimit');
     if (value === 1000) {
@@ -126,7 +128,8 @@ async function edit(page: Page, { store }: Production, count: number): Promise<v
 /** The workload only increases its counter, so a lower one is a status that a save has overwritten. */
 async function countReverts(store: EtcdStore, startRevision: bigint): Promise<number> {
   const key = bytesFromText(busyDeployment);
-  let [reverts, later] = [0, Number.POSITIVE_INFINITY];
+  let reverts = 0;
+  let later = Number.POSITIVE_INFINITY;
   for (let state = await store.get(key); state && state.modRevision > startRevision; ) {
     const counter = numberAt(decodeValue(key, state.value).object, 'status', 'collisionCount') ?? 0;
     reverts += Number(counter > later);
@@ -163,7 +166,9 @@ async function useMenus(page: Page, count: number): Promise<void> {
     await chooseFromMenu(page, 'Delete Key…');
     await alert.or(dialog(page)).first().waitFor();
     if (await dialog(page).isVisible()) {
-      wrong.push(...((await dialogText(page)).includes(`'/registry/${path}'`) ? [] : [path]));
+      if (!(await dialogText(page)).includes(`'/registry/${path}'`)) {
+        wrong.push(path);
+      }
       await pressDialogButton(page, 'Cancel');
     } else {
       refused.push(path);

@@ -1,5 +1,6 @@
 /**
- * Rebuilds a snapshot of 500 MB, beside `etcdutl snapshot restore` of the same file. With 8 as the second argument, it has 4 GB.
+ * Rebuilds a snapshot of 500 MB, beside `etcdutl snapshot restore` of the same file. With 8 as the second argument, it
+ * has 4 GB.
  *
  *   npm run bench -- rebuild [rounds] [times 500 MB]
  */

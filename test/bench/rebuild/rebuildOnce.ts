@@ -7,7 +7,8 @@ measureOnce(async ({ rebuildSnapshot }, database = '', path = '') => {
   const { keys } = await rebuildSnapshot([{ name: database, database }], { path });
   const figures = stop();
   const megabytes = peakMegabytes();
-  const [from, to] = [await stat(database), await stat(path)];
+  const from = await stat(database);
+  const to = await stat(path);
   return {
     ...figures,
     megabytes,

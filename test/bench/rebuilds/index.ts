@@ -1,5 +1,6 @@
 /**
- * Lets a real etcd judge ten rebuilds for each of some random workloads. A folder keeps the recordings, so that a different build gets the same.
+ * Lets a real etcd judge ten rebuilds for each of some random workloads. A folder keeps the recordings, so that a
+ * different build gets the same.
  *
  *   npm run bench -- rebuilds [workloads] [first seed] [folder]
  */
@@ -23,7 +24,9 @@ export async function run([workloads = '50', firstSeed = '1', kept]: readonly st
       }
     }
   } finally {
-    await (kept ?? rm(folder, { recursive: true }));
+    if (kept === undefined) {
+      await rm(folder, { recursive: true });
+    }
   }
   for (const damage of new Set(results.map(result => result.damage))) {
     const own = results.filter(result => result.damage === damage);

@@ -1,5 +1,6 @@
 /**
- * Opens a full write-ahead log of a real etcd: 320 MB of updates of Pods, whose beginning was deleted, beside the member's database.
+ * Opens a full write-ahead log of a real etcd: 320 MB of updates of Pods, whose beginning was deleted, beside the
+ * member's database.
  *
  *   npm run bench -- recorder
  */

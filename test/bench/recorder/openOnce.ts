@@ -1,4 +1,7 @@
-/** Opens a log in a process of its own, so that its memory is its own too: `node openOnce.js FOLDER`. Prints one line of JSON. */
+/**
+ * Opens a log in a process of its own, so that its memory is its own too: `node openOnce.js FOLDER`. Prints one line of
+ * JSON.
+ */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../support/repositoryRoot';

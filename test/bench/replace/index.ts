@@ -1,6 +1,6 @@
 /**
- * Replaces a text in 100,000 values of 200 bytes on a real etcd, with the plan that the user sees before, beside reading the same values and
- * writing them back with plain guarded transactions.
+ * Replaces a text in 100,000 values of 200 bytes on a real etcd, with the plan that the user sees before, beside
+ * reading the same values and writing them back with plain guarded transactions.
  *
  *   npm run bench -- replace [keys]
  */

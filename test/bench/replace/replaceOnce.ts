@@ -1,6 +1,7 @@
 /**
- * One replacement in a process of its own, so that its memory is its own too: `node replaceOnce.js ENDPOINT KEYS [TEXT REPLACEMENT]`. Without a
- * text, reads all values and writes them back. Prints one line of JSON.
+ * One replacement in a process of its own, so that its memory is its own too:
+ * `node replaceOnce.js ENDPOINT KEYS [TEXT REPLACEMENT]`. Without a text, reads all values and writes them back. Prints
+ * one line of JSON.
  */
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { batchesOf } from '../../../src/core/base/collections';

@@ -1,11 +1,12 @@
 /**
- * How long deleted Kubernetes objects take to return so that controllers keep them, beside plain guarded transactions with the same values:
- * with a revision for each object, as an API server writes them, and with many objects in one revision. The latter is faster, but a
- * controller whose watch is interrupted misses some of them.
+ * How long deleted Kubernetes objects take to return so that controllers keep them, beside plain guarded transactions
+ * with the same values: with a revision for each object, as an API server writes them, and with many objects in one
+ * revision. The latter is faster, but a controller whose watch is interrupted misses some of them.
  *
  *   npm run bench -- restore [objects]
  *
- * 1,000 objects unless told otherwise: ConfigMaps and Secrets, and Deployments with two ReplicaSets each. The later check is not included.
+ * 1,000 objects unless told otherwise: ConfigMaps and Secrets, and Deployments with two ReplicaSets each. The later
+ * check is not included.
  */
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../../src/core/base/bytes';

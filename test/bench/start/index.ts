@@ -1,5 +1,6 @@
 /**
- * How long `etcdscope get` takes for one Deployment, and activation in a real VS Code. Most of both is the loading of code.
+ * How long `etcdscope get` takes for one Deployment, and activation in a real VS Code. Most of both is the loading of
+ * code.
  *
  *   npm run bench -- start [windows] --beside FOLDER
  */

@@ -1,12 +1,12 @@
 /**
- * How fast events come from a real etcd to our consumer, beside `etcdctl watch` to /dev/null on the same events, and what
- * a consumer that keeps the last ones costs in memory.
+ * How fast events come from a real etcd to our consumer, beside `etcdctl watch` to /dev/null on the same events, and
+ * what a consumer that keeps the last ones costs in memory.
  *
  *   npm run bench -- watch [throughput] [events] [live events]
  *   npm run bench -- watch painted [puts a second] [seconds]
  *
- * 1,000,000 events, half of them live, unless told otherwise; ETCDSCOPE_ETCD chooses the version. Then, unless it is the
- * throughput alone, how long a put takes until a browser has painted it, at 1,000 a second for 10 seconds.
+ * 1,000,000 events, half of them live, unless told otherwise; ETCDSCOPE_ETCD chooses the version. Then, unless it is
+ * the throughput alone, how long a put takes until a browser has painted it, at 1,000 a second for 10 seconds.
  */
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -187,7 +187,10 @@ async function updatesUntil(store: EtcdStore, events: number, startRevision: big
   }
 }
 
-/** `etcdctl watch` with its output to /dev/null. It never ends by itself, so its count of written bytes tells when it is done. */
+/**
+ * `etcdctl watch` with its output to /dev/null. It never ends by itself, so its count of written bytes tells when it is
+ * done.
+ */
 async function etcdctlWatch(etcd: RunningEtcd, startRevision: bigint, events: number): Promise<void> {
   const args = ['watch', '--prefix', prefix, `--rev=${startRevision}`];
   const child = spawn(etcd.binaries.etcdctl, ['--endpoints', etcd.endpoints[0] as string, ...args], {

@@ -8,8 +8,8 @@ import { WatchRun } from '../../../src/vscode/watch/watchRun';
 const limits = { entries: 10_000, bytes: 64 * 1024 * 1024 };
 
 /**
- * Runs events through all that a hidden panel does with them, each with the value before: the watch, its model, counts and
- * ring. Resolves with the model once it has counted so many.
+ * Runs events through all that a hidden panel does with them, each with the value before: the watch, its model, counts
+ * and ring. Resolves with the model once it has counted so many.
  */
 export async function throughModel(
   store: EtcdStore,

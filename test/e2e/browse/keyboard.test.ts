@@ -41,7 +41,10 @@ describe('an etcd without Kubernetes, by keyboard', () => {
     },
   }));
 
-  /** Opens the messages only when there is a new one: they take the focus, and the commands here are about the row that has it. */
+  /**
+   * Opens the messages only when there is a new one: they take the focus, and the commands here are about the row that
+   * has it.
+   */
   const waitForMessage = async (pattern: RegExp) => {
     const { page } = workbench();
     await bell(page).locator('.codicon-bell-dot').waitFor();

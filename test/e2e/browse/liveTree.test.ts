@@ -145,7 +145,8 @@ describe('a tree that follows what others write', () => {
 
   it('keeps the age of an object current while nothing is written', async function () {
     this.timeout(90_000);
-    const [key, creationTimestamp] = ['/registry/pods/shop/young', new Date(Date.now() - 105_000).toISOString()];
+    const key = '/registry/pods/shop/young';
+    const creationTimestamp = new Date(Date.now() - 105_000).toISOString();
     await somebodyElse.put(bytesFromText(key), bytesFromText(objectAt(key, creationTimestamp)));
     await treeRow(workbench().page, 'young').getByText('2m').waitFor({ timeout: 60_000 });
   });

@@ -22,7 +22,11 @@ describe('the timeline of a rollout that failed', () => {
     etcd = await startEtcd();
     const store = await openEtcd({ endpoints: etcd.endpoints });
     for (const [key, value] of (await recordedWrites('bad-rollout')).slice(220, 545)) {
-      await (value ? store.put(bytesFromText(key), value) : store.delete(bytesFromText(key)));
+      if (value) {
+        await store.put(bytesFromText(key), value);
+      } else {
+        await store.delete(bytesFromText(key));
+      }
     }
     store.close();
   });

@@ -37,7 +37,11 @@ describe('watching keys', () => {
 
   const play = async (from: number, to: number) => {
     for (const { key, value } of storedEvents().slice(from, to)) {
-      await (value ? store.put(key, value) : store.delete(key));
+      if (value) {
+        await store.put(key, value);
+      } else {
+        await store.delete(key);
+      }
     }
   };
 

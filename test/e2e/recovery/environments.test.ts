@@ -18,7 +18,10 @@ const values = (environment: string) => ({
   'web/same': 'same',
 });
 
-/** Staging is a prefix of one cluster, and production has a cluster of its own, in which the same keys have a shorter prefix. */
+/**
+ * Staging is a prefix of one cluster, and production has a cluster of its own, in which the same keys have a shorter
+ * prefix.
+ */
 describe('environments of an application', () => {
   const etcds: RunningEtcd[] = [];
   const stores: EtcdStore[] = [];

@@ -48,7 +48,11 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     }
     const events = storedEvents().filter(({ key }) => !isInNamespace(key, { namespace }, registryPrefixes));
     for (const [index, { key, value }] of events.entries()) {
-      await (value ? store.put(key, value) : store.delete(key));
+      if (value) {
+        await store.put(key, value);
+      } else {
+        await store.delete(key);
+      }
       if (index === events.length - 100) {
         for (const object of objects) {
           await store.delete(object.key);

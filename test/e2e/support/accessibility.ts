@@ -15,7 +15,10 @@ export async function assertAccessible(page: Page, rules?: readonly string[]): P
   assert.deepEqual(await findProblems(page, rules), []);
 }
 
-/** Returns the rules that the webview on screen breaks. If its frame is replaced during the check, the new one is checked. */
+/**
+ * Returns the rules that the webview on screen breaks. If its frame is replaced during the check, the new one is
+ * checked.
+ */
 export async function findProblems(page: Page, rules?: readonly string[]): Promise<readonly string[]> {
   let frame: Frame | undefined;
   return await retryWhile(

@@ -45,8 +45,8 @@ export async function closeFiles(page: Page): Promise<void> {
 }
 
 /**
- * Uses the palette, which asks only if several files are open. The last journey has just deleted its files, and while VS Code reads the
- * tree again for that, a context menu does not pass its row.
+ * Uses the palette, which asks only if several files are open. The last journey has just deleted its files, and while
+ * VS Code reads the tree again for that, a context menu does not pass its row.
  */
 async function closeFile(page: Page, name: string, welcome: Locator): Promise<void> {
   const row = treeRow(page, name, { level: 1 });
@@ -63,7 +63,10 @@ async function closeFile(page: Page, name: string, welcome: Locator): Promise<vo
   await row.waitFor({ state: 'hidden' });
 }
 
-/** The extension connects what has `connectOnStart` only when its view is first shown. Expanding a row connects it later. */
+/**
+ * The extension connects what has `connectOnStart` only when its view is first shown. Expanding a row connects it
+ * later.
+ */
 export async function connect(page: Page, names: readonly string[]): Promise<void> {
   for (const name of names) {
     await clickRow(treeRow(page, name, { level: 1 }), { isOnTwistie: true });

@@ -80,7 +80,10 @@ function activeTabElement(page: Page): Locator {
   return page.locator('.editor-group-container.active .tab.active');
 }
 
-/** Closes all editors, none of which may be dirty. The palette runs its command late, which would also close what a test opens next. */
+/**
+ * Closes all editors, none of which may be dirty. The palette runs its command late, which would also close what a test
+ * opens next.
+ */
 export async function closeAllEditors(page: Page): Promise<void> {
   await runCommand(page, 'View: Close All Editors');
   await page.locator('.tab').first().waitFor({ state: 'detached' });

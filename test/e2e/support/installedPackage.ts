@@ -6,7 +6,9 @@ import { installPackage } from '../../support/vscode/packagedExtension';
 
 let installation: Promise<string> | undefined;
 
-/** The folder of the extension as VS Code installs it from the .vsix: once for all windows, since that takes seconds. */
+/**
+ * The folder of the extension as VS Code installs it from the .vsix: once for all windows, since that takes seconds.
+ */
 export function installedPackage(): Promise<string> {
   installation ??= install();
   return installation;

@@ -1,4 +1,7 @@
-/** Gives each journey a window. The journeys of one folder below `e2e` share theirs, because opening it takes longer than most of them. */
+/**
+ * Gives each journey a window. The journeys of one folder below `e2e` share theirs, because opening it takes longer
+ * than most of them.
+ */
 import assert from 'node:assert/strict';
 import { basename, dirname } from 'node:path';
 import type { Page } from 'playwright-core';
@@ -23,9 +26,9 @@ let shared: { readonly folder: string; readonly workbench: Workbench } | undefin
 let isClosedAtEnd = false;
 
 /**
- * Provides a window for the journey that a suite describes. Each test continues where the one before it ended, as a person does, so the
- * first failure ends the journey. A picture of that moment stays in test-results, and the failure says what the window showed. Returns a
- * function that gives the window to a test.
+ * Provides a window for the journey that a suite describes. Each test continues where the one before it ended, as a
+ * person does, so the first failure ends the journey. A picture of that moment stays in test-results, and the failure
+ * says what the window showed. Returns a function that gives the window to a test.
  */
 export function useWorkbench(options: WorkbenchOptions | (() => WorkbenchOptions) = {}): () => Workbench {
   let workbench: Workbench | undefined;
@@ -106,7 +109,10 @@ function closeAtEnd(suite: Mocha.Suite): void {
   }
 }
 
-/** Keeps a picture of the window, and adds what it shows to an error: a log is often all that remains of a run on another machine. */
+/**
+ * Keeps a picture of the window, and adds what it shows to an error: a log is often all that remains of a run on
+ * another machine.
+ */
 async function describeWindow(page: Page, title: string, error: object): Promise<void> {
   // A dialog that is open blocks the button of the notifications.
   page.setDefaultTimeout(failedTimeoutMilliseconds);
@@ -121,7 +127,9 @@ async function describeWindow(page: Page, title: string, error: object): Promise
   const lines: string[] = [];
   for (const [name, part] of Object.entries(parts)) {
     const texts = await part.allInnerTexts().catch(reason => [String(reason)]);
-    lines.push(...(texts.length > 0 ? [`${name}: ${texts.join(' | ').replaceAll(/\s+/g, ' ').slice(0, 300)}`] : []));
+    if (texts.length > 0) {
+      lines.push(`${name}: ${texts.join(' | ').replaceAll(/\s+/g, ' ').slice(0, 300)}`);
+    }
   }
   lines.push(`notifications: ${await notificationTexts(page).catch(String)}`);
   Object.assign(error, { seen: lines.join('\n') });

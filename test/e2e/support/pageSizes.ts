@@ -12,8 +12,8 @@ const sizes = [
 ] as const;
 
 /**
- * Gives the page on screen each size in turn, then its own again. Only its frame changes: a different size of the window would
- * rearrange the workbench in the middle of a journey.
+ * Gives the page on screen each size in turn, then its own again. Only its frame changes: a different size of the
+ * window would rearrange the workbench in the middle of a journey.
  */
 export async function inSizes(page: Page, show: (width: number) => Promise<void>): Promise<void> {
   const webview = page.locator(visibleWebview);

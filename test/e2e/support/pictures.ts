@@ -28,7 +28,9 @@ export async function renewTour(frames: readonly string[]): Promise<void> {
   await convert('-delay', frameTime, '-loop', '0', ...frames.map(screenshotOf), '+dither', '-layers', 'Optimize', tour);
 }
 
-/** Writes the pictures of these steps of the walkthrough from the screenshots `tour STEP`, if pictures are asked for. */
+/**
+ * Writes the pictures of these steps of the walkthrough from the screenshots `tour STEP`, if pictures are asked for.
+ */
 export async function renewWalkthrough(steps: readonly string[]): Promise<void> {
   if (!isRenewingPictures) {
     return;
@@ -38,7 +40,9 @@ export async function renewWalkthrough(steps: readonly string[]): Promise<void> 
   }
 }
 
-/** Shows the temporary folders in the texts of a page as a home folder, so that no picture has a path of this machine. */
+/**
+ * Shows the temporary folders in the texts of a page as a home folder, so that no picture has a path of this machine.
+ */
 export async function hideTemporaryFolders(frame: Frame): Promise<void> {
   await frame.locator('body').evaluate((body, parent) => {
     const nodes = body.ownerDocument.createTreeWalker(body);

@@ -1,8 +1,10 @@
 /**
- * Clicks the rows of trees as a person does: once, and at a place instead of on an element. Measured with VS Code 1.139:
+ * Clicks the rows of trees as a person does: once, and at a place instead of on an element. Measured with VS Code
+ * 1.139:
  *
- * - When a level gains a row at its end, the rows stay in place, but each element is reused for the next row. Playwright's `click` follows
- *   the element to that row. If it happens between press and release, a person's click is lost, too, but it opens no other key.
+ * - When a level gains a row at its end, the rows stay in place, but each element is reused for the next row.
+ *   Playwright's `click` follows the element to that row. If it happens between press and release, a person's click is
+ *   lost, too, but it opens no other key.
  * - A reveal with focus scrolls up to three times before it ends.
  * - The first view that opens below Keyspace gives that a header, which moves all rows down by 28 px.
  *
@@ -29,7 +31,10 @@ interface Place {
 /** Pixels by which a list is scrolled to uncover a row. */
 const wheelStep = 60;
 
-/** Clicks once, when the row is at rest. Fails if a different row is under the pointer by then, because a user would miss it too. */
+/**
+ * Clicks once, when the row is at rest. Fails if a different row is under the pointer by then, because a user would
+ * miss it too.
+ */
 export async function clickRow(
   row: Locator,
   { modifier, isOnTwistie = false, ...options }: ClickOptions = {},
@@ -54,7 +59,11 @@ function restingPlace(row: Locator, part: string): Promise<Place> {
     const { cover, middle, ...place } = (await locate(row, part)) ?? assert.fail('It was drawn again.');
     if (cover !== undefined) {
       // A hover disappears when the pointer leaves. The edge of the list and sticky rows require scrolling.
-      await (cover === 'edge' ? mouse.move(place.x, middle) : mouse.move(0, 0));
+      if (cover === 'edge') {
+        await mouse.move(place.x, middle);
+      } else {
+        await mouse.move(0, 0);
+      }
       await mouse.wheel(0, cover === 'edge' ? Math.sign(place.y - middle) * wheelStep : 0);
       assert.fail(`It is covered by: ${cover}`);
     }
@@ -89,7 +98,8 @@ function locate(
     window.pressedRow = undefined;
     const { left, right, top, height } = element.querySelector(selector).getBoundingClientRect();
     // A twistie includes the indentation before it. A label can end below the buttons of its row.
-    const [x, y] = [selector.includes('twistie') ? right - 10 : left + 4, top + height / 2];
+    const x = selector.includes('twistie') ? right - 10 : left + 4;
+    const y = top + height / 2;
     const list = element.closest('.monaco-list').getBoundingClientRect();
     const hit = document.elementFromPoint(x, y);
     const isAtEdge = y < list.top || y > list.bottom - 4 || hit?.closest('.monaco-tree-sticky-container, .monaco-sash');

@@ -9,7 +9,8 @@ export function quickInput(page: Page): Locator {
 }
 
 /**
- * Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to that.
+ * Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to
+ * that.
  * @param unless Shows that a task is no longer needed, and may not be offered.
  */
 export async function runCommand(page: Page, title: string, unless?: Locator): Promise<void> {
@@ -62,8 +63,8 @@ export async function enterPath(page: Page, folder: string, name: string, listed
 }
 
 /**
- * Accepts the open input box or quick pick as it is. A key press alone can come before the input has the focus, and would then press the
- * button in a panel that had it before.
+ * Accepts the open input box or quick pick as it is. A key press alone can come before the input has the focus, and
+ * would then press the button in a panel that had it before.
  */
 export async function acceptInput(page: Page): Promise<void> {
   await textInput(page).press('Enter');
@@ -73,12 +74,16 @@ function textInput(page: Page): Locator {
   return quickInput(page).locator('input.input, .monaco-inputbox input').first();
 }
 
-/** Chooses the entry of the open quick pick that contains a text, and returns when the extension has received the choice. */
+/**
+ * Chooses the entry of the open quick pick that contains a text, and returns when the extension has received the
+ * choice.
+ */
 export async function pick(page: Page, label: string | RegExp): Promise<void> {
   // A row that VS Code has reused keeps the hidden second line of its former entry.
   const line = page.locator('.quick-input-list-row:visible').filter({ hasText: label });
   const row = quickInput(page).locator('.monaco-list-row').filter({ has: line }).first();
-  // Until then the list stays, and would take what is typed next. It can be shown again at once, so polling could miss that it was closed.
+  // Until then the list stays, and would take what is typed next. It can be shown again at once, so polling could miss
+  // that it was closed.
   const list = await row.evaluateHandle(element => {
     const { ownerDocument: document, textContent } = element;
     const state = { isLeft: false };

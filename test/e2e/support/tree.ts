@@ -29,7 +29,10 @@ export function treeRow(page: Page, label: string, under?: { readonly level: num
   return rows.filter({ has: name }).first();
 }
 
-/** Expands a row that is collapsed. Do not use it for a connection that is connecting: that expands automatically, and a click would collapse it. */
+/**
+ * Expands a row that is collapsed. Do not use it for a connection that is connecting: that expands automatically, and a
+ * click would collapse it.
+ */
 export async function expandRow(row: Locator): Promise<void> {
   await row.waitFor();
   const expanded = row.and(row.page().locator('[aria-expanded="true"]'));
@@ -106,7 +109,8 @@ export async function chooseFromRowMenu(page: Page, title: string): Promise<void
 /** Chooses an entry of the open menu by its title. */
 export async function chooseFromMenu(page: Page, title: string): Promise<void> {
   const entry = menuEntry(page, title);
-  // The pointer brings the focus. Not a click: a menu takes none in its first moments, and these last as long as they last.
+  // The pointer brings the focus. Not a click: a menu takes none in its first moments, and these last as long as they
+  // last.
   await entry.hover();
   await page.keyboard.press('Enter');
   await page.locator('.monaco-menu').first().waitFor({ state: 'detached' });

@@ -26,7 +26,9 @@ const usualSize = { width: 1280, height: 800 };
 
 const themeSetting = 'workbench.colorTheme';
 
-/** The themes by their names in settings, and the classes that they give to the workbench and to the body of a webview. */
+/**
+ * The themes by their names in settings, and the classes that they give to the workbench and to the body of a webview.
+ */
 const themes = {
   dark: { name: 'Dark Modern', workbench: 'vs-dark', webview: 'vscode-dark' },
   light: { name: 'Light Modern', workbench: 'vs', webview: 'vscode-light' },
@@ -70,13 +72,19 @@ export interface Workbench {
   /** Takes the pictures of a view for docs/views.md, if pictures are asked for. */
   pictures(name: string): Promise<void>;
   /**
-   * Checks that the page on screen is accessible in each theme. If pictures are asked for, takes them, and also examines the page in the
-   * fourth theme and in four sizes.
+   * Checks that the page on screen is accessible in each theme. If pictures are asked for, takes them, and also
+   * examines the page in the fourth theme and in four sizes.
    */
   checkPage(name: string): Promise<void>;
-  /** What `checkPage` has found in other sizes and the fourth theme. It fails a journey only at its end, so that all pictures are taken. */
+  /**
+   * What `checkPage` has found in other sizes and the fourth theme. It fails a journey only at its end, so that all
+   * pictures are taken.
+   */
   readonly flaws: string[];
-  /** Prepares the window for another journey: without editors, connections and messages, and with these settings and files. */
+  /**
+   * Prepares the window for another journey: without editors, connections and messages, and with these settings and
+   * files.
+   */
   reset(options: Pick<WorkbenchOptions, 'settings' | 'workspaceFiles' | 'theme' | 'size'>): Promise<void>;
   close(): Promise<void>;
 }
@@ -184,7 +192,11 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
       flaws,
       folder,
       close,
-      screenshot: async name => void (isRenewingPictures && (await screenshot(page, name))),
+      screenshot: async name => {
+        if (isRenewingPictures) {
+          await screenshot(page, name);
+        }
+      },
       pictures,
       checkPage: async name => {
         await inThemes(picturedThemes, theme => assertAccessible(page, theme === 'dark' ? undefined : colorRules));
@@ -254,8 +266,8 @@ export async function screenshot(page: Page, name: string): Promise<string> {
 }
 
 /**
- * Moves the pointer away, and waits until its hover is gone. One that appears only after the pointer has left, on a busy machine,
- * stays until the pointer leaves the hover itself.
+ * Moves the pointer away, and waits until its hover is gone. One that appears only after the pointer has left, on a
+ * busy machine, stays until the pointer leaves the hover itself.
  */
 async function leaveHover(page: Page): Promise<void> {
   const hover = page.locator('.monaco-hover:visible').first();

@@ -51,7 +51,8 @@ describe('the live tree', function () {
     };
     const { iconPath, resourceUri } = prefixItem(row, { isWritable: true, isLive: true }, registryPrefixes);
     assert.ok(resourceUri && iconPath instanceof vscode.ThemeIcon);
-    // VS Code leaves these two to the file icon theme for a row with a `resourceUri`, and the default one has no folder.
+    // VS Code leaves these two to the file icon theme for a row with a `resourceUri`, and the default one has no
+    // folder.
     assert.ok(![vscode.ThemeIcon.Folder.id, vscode.ThemeIcon.File.id].includes(iconPath.id));
   });
 

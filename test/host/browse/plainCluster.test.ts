@@ -39,7 +39,9 @@ describe('the texts about a cluster without Kubernetes', function () {
     await cluster.put('/shop/staging/theme', 'blue');
   });
   beforeEach(() => {
-    [shown, presses, typed] = [[], [], undefined];
+    shown = [];
+    presses = [];
+    typed = undefined;
     const show = async (text: string, ...buttons: readonly unknown[]) => {
       shown.push(text);
       return presses.find(button => buttons.includes(button));
@@ -69,7 +71,8 @@ describe('the texts about a cluster without Kubernetes', function () {
   /** With a new connection, which has not seen any revision yet. */
   async function withServices(job: (services: Services) => Promise<unknown>): Promise<void> {
     const { endpoints } = cluster.etcd;
-    const [store, log] = [await openEtcd({ endpoints }), new Log()];
+    const store = await openEtcd({ endpoints });
+    const log = new Log();
     try {
       await job(servicesOver(store, log, { id: connectionId, name: 'Writable', endpoints }));
     } finally {
@@ -99,7 +102,8 @@ describe('the texts about a cluster without Kubernetes', function () {
 
   it('say after Undo that an expired key no longer exists', async () => {
     await cluster.put('/returns', 'on');
-    [typed, presses] = ['10m', []];
+    typed = '10m';
+    presses = [];
     await vscode.commands.executeCommand(commands.setTimeToLive, { connectionId, key: bytes('/returns') });
     await eventually('the message about the TTL', () =>
       assertSome(shown, text => text.startsWith("'/returns' expires in")),

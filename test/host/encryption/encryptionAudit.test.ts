@@ -224,7 +224,8 @@ describe('encryption at rest', function () {
     if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
       skip(this, 'dialogs can only be answered for an extension under development');
     }
-    const [used, fresh] = [join(directory, 'used.yaml'), join(directory, 'fresh.yaml')];
+    const used = join(directory, 'used.yaml');
+    const fresh = join(directory, 'fresh.yaml');
     await writeFile(used, 'the only copy of a key');
     const { showSaveDialog, showWarningMessage } = vscode.window;
     const answers = [used, fresh];

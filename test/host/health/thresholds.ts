@@ -2,7 +2,10 @@ import * as vscode from 'vscode';
 import type { ThresholdName } from '../../../src/core/health/thresholds';
 import { settings } from '../../../src/manifest/ids';
 
-/** How fast a cluster is that was just started, on a machine that does other work as well, is not what is looked at here. */
+/**
+ * How fast a cluster is that was just started, on a machine that does other work as well, is not what is looked at
+ * here.
+ */
 export const patience = Object.fromEntries(
   (
     [

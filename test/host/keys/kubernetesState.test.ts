@@ -49,7 +49,8 @@ describe("a real cluster's state", () => {
     let opened = 0;
     for await (const { keys } of walkKeys(store, bytesFromText('/registry/'))) {
       const contents: (Uint8Array | undefined)[] = [];
-      // One after the other, they mostly wait. All at once, the deadline of the last call includes the work for all others.
+      // One after the other, they mostly wait. All at once, the deadline of the last call includes the work for all
+      // others.
       for (let at = 0; at < keys.length; at += 16) {
         const uris = keys.slice(at, at + 16).map(key => uriFromKey({ connectionId: 'state', key }));
         contents.push(...(await Promise.all(uris.map(readUnlessGone))));

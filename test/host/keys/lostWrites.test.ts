@@ -61,7 +61,8 @@ describe('a write that the cluster did not confirm', function () {
     };
     Object.assign(vscode.window, { showInformationMessage: answer, showErrorMessage: answer });
     try {
-      // The transaction names each key three to five times. The search for an API server below a prefix does so once for each place.
+      // The transaction names each key three to five times. The search for an API server below a prefix does so once
+      // for each place.
       proxy.loseResponseTo(request => {
         const sent = request.toString('latin1');
         const names = sent.split(text).length - 1;
@@ -113,7 +114,8 @@ describe('a write that the cluster did not confirm', function () {
   });
 
   it('can be undone as soon as the cluster responds: a deleted prefix', async function () {
-    // A name that could be a lease ID, such as 'a', is read before the question, and the proxy would lose that response instead.
+    // A name that could be a lease ID, such as 'a', is read before the question, and the proxy would lose that response
+    // instead.
     for (const name of ['/lost/x', '/lost/y', '/lost/z']) {
       await cluster.put(name, name);
     }

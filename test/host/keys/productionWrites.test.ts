@@ -108,7 +108,9 @@ describe('a production connection', function () {
     other?.close();
     await cluster?.stop();
     await otherEtcd?.stop();
-    await (folder && rm(folder, { recursive: true, force: true }));
+    if (folder) {
+      await rm(folder, { recursive: true, force: true });
+    }
   });
   beforeEach(() => connect());
   afterEach(closeEditors);

@@ -79,7 +79,8 @@ describe('bringing back what was deleted', function () {
 
   it('restores deleted keys with the leases that still exist, and none whose lease is gone', async function () {
     const { store } = cluster;
-    const [lasting, revoked] = [await store.leases.grant(3600), await store.leases.grant(3600)];
+    const lasting = await store.leases.grant(3600);
+    const revoked = await store.leases.grant(3600);
     await store.put(bytes('/gone/a'), bytes('1'));
     await store.put(bytes('/gone/address'), bytes('2'), { lease: revoked });
     await store.put(bytes('/gone/session'), bytes('3'), { lease: lasting });

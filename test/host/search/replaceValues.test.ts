@@ -68,7 +68,8 @@ describe('replacing in values', function () {
       await cluster.put(name, 'höst=old\r\nold\n');
     }
     const { showInformationMessage, showInputBox, showWarningMessage } = vscode.window;
-    const [questions, messages]: [string[], string[]] = [[], []];
+    const questions: string[] = [];
+    const messages: string[] = [];
     const values = async () => new Set(await Promise.all(names.map(async name => valueText(await cluster.get(name)))));
     Object.assign(vscode.window, {
       showWarningMessage: async (message: string, _options: vscode.MessageOptions, first?: string) => {

@@ -8,8 +8,8 @@ import { eventually } from '../../support/eventually';
 import { pressButton, shownReport } from '../shownParts';
 
 /**
- * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for an
- * extension under development.
+ * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for
+ * an extension under development.
  */
 export async function exportedReport(connectionId: string, format: 'Markdown' | 'JSON'): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-health-'));

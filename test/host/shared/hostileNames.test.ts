@@ -1,6 +1,6 @@
 /**
- * Names from a cluster that VS Code would render as links that run commands, or as icons, in every place that shows them.
- * The window's own dialogs are replaced by ones that write down what they would render and answer nothing.
+ * Names from a cluster that VS Code would render as links that run commands, or as icons, in every place that shows
+ * them. The window's own dialogs are replaced by ones that write down what they would render and answer nothing.
  */
 
 import assert from 'node:assert/strict';

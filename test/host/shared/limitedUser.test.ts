@@ -84,7 +84,8 @@ describe('a user with limited permissions', function () {
     const root = await openEtcd({ endpoints: etcd.endpoints, tls: { ca, ...client }, auth });
     const { showQuickPick } = vscode.window;
     try {
-      const [leader, waiting] = [await root.leases.grant(600), await root.leases.grant(600)];
+      const leader = await root.leases.grant(600);
+      const waiting = await root.leases.grant(600);
       const put = (key: string, value: string, lease: bigint) =>
         root.put(bytesFromText(key), bytesFromText(value), { expectedModRevision: 0n, lease });
       const leaderKey = `/team/mailer/${leader.toString(16)}`;

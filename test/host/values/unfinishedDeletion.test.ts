@@ -48,7 +48,8 @@ describe('saving an object without the finalizer that its deletion waits for', f
   };
 
   /**
-   * Removes the finalizers of an object in its document, and saves it. Answers each message with the next of the answers, until `isDone`.
+   * Removes the finalizers of an object in its document, and saves it. Answers each message with the next of the
+   * answers, until `isDone`.
    * @returns the messages with their buttons.
    */
   const saveWithoutFinalizers = async (

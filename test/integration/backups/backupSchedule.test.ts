@@ -8,6 +8,7 @@ import { parse } from 'yaml';
 import { systemdFiles } from '../../../src/capabilities/backups/schedule/backupFiles';
 import { type BackupPlan, schedules } from '../../../src/capabilities/backups/schedule/backupScript';
 import { cronJobFiles } from '../../../src/capabilities/backups/schedule/cronJob';
+import { presentItems } from '../../../src/core/base/collections';
 import { shellWord } from '../../../src/core/base/shellWord';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
@@ -70,7 +71,11 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
       .replace(/^\. .*$/m, `. ${folder}/etcd-backup.env`);
     await writeFile(file, text);
     const { etcdctl, etcdutl } = etcd.binaries;
-    const path = tools ?? [etcdctl, ...(etcdutl ? [etcdutl] : [])].map(dirname).join(delimiter);
+    const path =
+      tools ??
+      presentItems([etcdctl, etcdutl || undefined])
+        .map(dirname)
+        .join(delimiter);
     return (await run('sh', [file], { env: { PATH: `${path}:/usr/bin:/bin` } })).stdout;
   }
 

@@ -22,7 +22,8 @@ const hoursAgo = (hours: number) => new Date(Date.now() - hours * hour);
 
 /** Follows pkg/cluster/encrypt.go of k3s. */
 function sealBootstrap(configuration: Buffer): string {
-  const [salt, nonce] = [randomBytes(8).toString('hex'), randomBytes(12)];
+  const salt = randomBytes(8).toString('hex');
+  const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', pbkdf2Sync(password, salt, 4096, 32, 'sha1'), nonce);
   const files = JSON.stringify({
     EncryptionConfig: { Timestamp: new Date(), Content: configuration.toString('base64') },

@@ -2,10 +2,12 @@
  * Loses random pages and the ends of files in copies of a real member. The copies are given only to etcdscope.
  * ETCDSCOPE_DAMAGED_COPIES sets their number.
  */
+
 import assert from 'node:assert/strict';
 import { cp, mkdtemp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { presentItems } from '../../../src/core/base/collections';
 import { hasCode } from '../../../src/core/base/errors';
 import { openSnapshot, readDatabaseLayout } from '../../../src/core/snapshot';
 import { openForReading } from '../../../src/core/snapshot/openSnapshot';
@@ -44,11 +46,17 @@ async function damage(directory: string, random: SeededRandom): Promise<string> 
   for (const page of { pages, root: [random.pick([0, 1, rootPage]), ...pages.slice(1)], end: [] }[kind]) {
     await losePage(database, page);
   }
-  await (kind === 'end' && truncate(database, random.below(highWater * 4096)));
+  if (kind === 'end') {
+    await truncate(database, random.below(highWater * 4096));
+  }
   const ofLog = random.pick(['intact', 'intact', 'intact', 'page', 'end'] as const);
   const logSize = (await stat(log)).size;
-  await (ofLog === 'page' && losePage(log, random.below(logSize / 4096 - 2)));
-  await (ofLog === 'end' && truncate(log, random.below(logSize)));
+  if (ofLog === 'page') {
+    await losePage(log, random.below(logSize / 4096 - 2));
+  }
+  if (ofLog === 'end') {
+    await truncate(log, random.below(logSize));
+  }
   return `database: ${kind}, log: ${ofLog}`;
 }
 
@@ -145,18 +153,20 @@ describe('damaged copies of a member @slow', function () {
       const intact = await rebuildSnapshot([filesOf(member.directory)], {});
       assert.deepEqual([isCertain(intact), intact.keys.total], [true, member.keysAt(member.revision).size]);
       const shares: Record<string, number[]> = {};
-      let [certain, refused] = [0, 0];
+      let certain = 0;
+      let refused = 0;
       for (let copy = 0; copy < copies / 4; copy++) {
         const random = seededRandom(7919 * (copy * 4 + number + 1));
-        const [directory, path] = [join(folder, 'copy'), join(folder, 'rebuilt.db')];
+        const directory = join(folder, 'copy');
+        const path = join(folder, 'rebuilt.db');
         await rm(directory, { recursive: true, force: true });
         await cp(member.directory, directory, { recursive: true });
         const backup = random.pick(['none', 'oldBackup', 'newBackup'] as const);
         const what = `copy ${copy}, ${await damage(directory, random)}, backup: ${backup}`;
-        const sources = [
+        const sources = presentItems([
           filesOf(directory),
-          ...(backup === 'none' ? [] : [{ name: backup, database: member[backup] }]),
-        ];
+          backup !== 'none' && { name: backup, database: member[backup] },
+        ]);
         shares[backup] ??= [];
         try {
           const account = await rebuildSnapshot(sources, {

@@ -107,7 +107,8 @@ describe('a narrow link @slow @newEtcd', function () {
   it('saves a database that is near its quota but does not grow, and one that is full', () =>
     withLink(2 * megabyte, 8 * megabyte, async ({ etcd, store, endpoint }) => {
       await fill(store, 5);
-      // The free pages depend on when etcd commits, so a fixed amount can exceed the quota. A defragmentation removes them.
+      // The free pages depend on when etcd commits, so a fixed amount can exceed the quota. A defragmentation removes
+      // them.
       for (let index = 0; index < 20 && (await store.status()).databaseSize < 7 * megabyte; index++) {
         await store.put(bytesFromText(`/more/${index}`), randomBytes(200_000));
         await etcd.etcdctl(['defrag']);

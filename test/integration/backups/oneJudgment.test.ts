@@ -1,4 +1,7 @@
-/** Reading, `snapshot check`, `rebuild`, `restore-plan` and `repair` get the same backups, and must say the same about each. */
+/**
+ * Reading, `snapshot check`, `rebuild`, `restore-plan` and `repair` get the same backups, and must say the same about
+ * each.
+ */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

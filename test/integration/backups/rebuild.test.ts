@@ -309,9 +309,13 @@ describe('a rebuilt snapshot @newEtcd', function () {
       const store = await open();
       await postJson(etcd.endpoints[0] ?? '', 'lease/grant', { ID: 7, TTL: 600 });
       for (let index = 0; index < 90; index++) {
-        await (index === 30 && postJson(etcd.endpoints[0] ?? '', 'lease/revoke', { ID: 7 }));
+        if (index === 30) {
+          await postJson(etcd.endpoints[0] ?? '', 'lease/revoke', { ID: 7 });
+        }
         await store.put(bytes(`/key/${index}`), bytes(`[${index}]`.repeat(100)));
-        await (index === 60 && etcd.etcdctl(['snapshot', 'save', backup]));
+        if (index === 60) {
+          await etcd.etcdctl(['snapshot', 'save', backup]);
+        }
       }
     });
     const log = await copyOf(directory, 'snap');
@@ -429,7 +433,8 @@ describe('a rebuilt snapshot @newEtcd', function () {
     try {
       const statuses = await Promise.all(etcd.endpoints.map(endpoint => postJson(endpoint, 'maintenance/status', {})));
       const at = statuses.findIndex(({ header, leader }) => (header as { member_id: string }).member_id === leader);
-      const [leader, follower] = [etcd.members[at], etcd.members[(at + 1) % 3]];
+      const leader = etcd.members[at];
+      const follower = etcd.members[(at + 1) % 3];
       assert.ok(leader && follower);
       const put = (key: string, value: string) =>
         postJson(leader.endpoint, 'kv/put', { key: btoa(key), value: btoa(value) });
@@ -449,7 +454,8 @@ describe('a rebuilt snapshot @newEtcd', function () {
       );
       assert.deepEqual(await keysIn(await certain(logs)), keys);
       assert.deepEqual(await keysIn(await certain([leader.dataDirectory, ...logs])), keys);
-      const [one, two] = [await copyOf(leader.dataDirectory, 'wal'), await copyOf(follower.dataDirectory, 'wal')];
+      const one = await copyOf(leader.dataDirectory, 'wal');
+      const two = await copyOf(follower.dataDirectory, 'wal');
       await changeDatabase(one, database => withoutPagesOf('[1][1]', database));
       await changeDatabase(two, database => withoutPagesOf('[25][25]', database));
       assert.match((await rebuild([one])).text, /✕ Keys can be lost: no source has the revisions 2–/);

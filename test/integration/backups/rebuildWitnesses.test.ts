@@ -16,7 +16,8 @@ import { skip } from '../../support/skip';
 
 type Work = (client: GatewayClient) => Promise<unknown>;
 
-const [key, other] = [btoa('/app/object'), btoa('/other')];
+const key = btoa('/app/object');
+const other = btoa('/other');
 const alarm = (client: GatewayClient, action: string, memberID: number) =>
   client.send('maintenance/alarm', { action, memberID, alarm: 'NOSPACE' });
 
@@ -59,7 +60,10 @@ const refusals: Readonly<Record<string, Work>> = {
   },
 };
 
-/** Updates a key as Kubernetes does. @param offset By how much the revisions of the client differ from the real ones. */
+/**
+ * Updates a key as Kubernetes does.
+ * @param offset By how much the revisions of the client differ from the real ones.
+ */
 async function update(client: GatewayClient, offset = 0): Promise<void> {
   await client.send('kv/put', { key });
   for (let count = 0; count < 20; count++) {
@@ -171,7 +175,8 @@ describe('the certainty of a rebuild @newEtcd @slow', function () {
   });
 
   it('takes the TTL of the log if the database has a changed one, and says so', async () => {
-    const [dataDirectory, path] = [join(folder, 'data'), join(folder, 'rebuilt.db')];
+    const dataDirectory = join(folder, 'data');
+    const path = join(folder, 'rebuilt.db');
     await withEtcd({ dataDirectory }, async ({ etcd }) => {
       await leaseOfOthers(new GatewayClient(etcd.endpoints[0] ?? ''));
     });

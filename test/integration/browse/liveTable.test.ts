@@ -64,7 +64,9 @@ describe('a live table', function () {
 
   const shownRows = (): readonly TableRowView[] => table.draw('').rows;
 
-  /** Makes changes while the table watches, while it is paused, or while its link is lost and the history is compacted. */
+  /**
+   * Makes changes while the table watches, while it is paused, or while its link is lost and the history is compacted.
+   */
   async function disturb(round: number, change: () => Promise<void>): Promise<void> {
     if (round % 8 === 3) {
       proxy.stall();
@@ -182,9 +184,11 @@ describe('a live table', function () {
         ]);
         const key = bytesFromText(`/app/${name}`);
         const value = bytesFromText(random.pick(['green', 'blue', '', 'long '.repeat(20)]));
-        await (random.below(3) === 0
-          ? writer.delete(key)
-          : writer.put(key, value, { lease: random.pick([lease, lease, 0n]) }));
+        if (random.below(3) === 0) {
+          await writer.delete(key);
+        } else {
+          await writer.put(key, value, { lease: random.pick([lease, lease, 0n]) });
+        }
       }
     };
     await open('/app/');

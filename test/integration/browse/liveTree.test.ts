@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { latin1FromBytes, textFromBytes } from '../../../src/core/base/bytes';
+import { presentItems } from '../../../src/core/base/collections';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { NamespaceLayout } from '../../../src/vscode/browse/byNamespace/namespaceLayout';
@@ -66,7 +67,7 @@ async function readRows(store: EtcdStore, prefix: string): Promise<readonly stri
       rows.set(`${name}/`, `${name} ▸ ${count}`);
     } else {
       const sample = findSamples(whole).find(each => each.value === latin1FromBytes(value)) ?? assert.fail(whole);
-      rows.set(name, [name, ...(lease === 0n ? [] : ['lease']), ...sample.shown].join(' · '));
+      rows.set(name, presentItems([name, lease !== 0n && 'lease', ...sample.shown]).join(' · '));
     }
   }
   return [...rows.values()];

@@ -104,7 +104,7 @@ describe('the tree by namespace', function () {
 
   it('follows the writes of this window, and shows an earlier revision', async () => {
     const write = async (key: string, isDelete = false) => {
-      const { revision } = await (isDelete ? store.delete(bytes(key)) : put(key));
+      const { revision } = isDelete ? await store.delete(bytes(key)) : await put(key);
       await model.followChange({ connectionId: 'a', key: bytes(key) });
       return revision;
     };

@@ -1,4 +1,6 @@
-/** The desktop build of VS Code has BoringSSL. Debian packages its client, which takes the same options of a handshake. */
+/**
+ * The desktop build of VS Code has BoringSSL. Debian packages its client, which takes the same options of a handshake.
+ */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

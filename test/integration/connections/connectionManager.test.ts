@@ -172,7 +172,8 @@ describe('connections to a real etcd', () => {
     let lists = 0;
     manager.onDidChangeList(() => lists++);
     manager.setConfigurations([local, other, idle]);
-    const [reader, otherReader] = [await manager.reader('local'), await manager.reader('other')];
+    const reader = await manager.reader('local');
+    const otherReader = await manager.reader('other');
     states.length = 0;
 
     manager.setConfigurations([local, other, idle]);

@@ -40,7 +40,9 @@ describe('what is between a connection and its members @slow', function () {
   describe('before members that this machine reaches', () => {
     let etcd: RunningEtcd;
     let proxies: readonly RunningProxy[] = [];
-    let [whole, team, gateway] = ['', '', ''];
+    let whole = '';
+    let team = '';
+    let gateway = '';
 
     before(async () => {
       etcd = await startEtcd({ members: 3 });

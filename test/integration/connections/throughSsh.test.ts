@@ -239,7 +239,8 @@ describe('a cluster behind ssh', function () {
   });
 
   it('keeps the tunnel to a member that is down, and reports the member', async () => {
-    const [member, endpoint = ''] = [etcd.members[2], endpoints[2]];
+    const member = etcd.members[2];
+    const endpoint = endpoints[2] ?? '';
     const store = await openWith(new Tunnels(sshForwarder('node', programs)), { timeouts: { connect: 30_000 } });
     await store.memberAccess.status(endpoint, patient);
     const tunnel = () => sshd.clients().find(({ command }) => command.includes(`]:${member?.port} `))?.pid;
@@ -341,7 +342,11 @@ describe('a cluster behind ssh', function () {
       assert.ok(count >= 2, 'ssh and its jump host');
       await nothingIsLeft();
     } finally {
-      TMPDIR === undefined ? delete process.env.TMPDIR : Object.assign(process.env, { TMPDIR });
+      if (TMPDIR === undefined) {
+        delete process.env.TMPDIR;
+      } else {
+        Object.assign(process.env, { TMPDIR });
+      }
       await rm(folder, { recursive: true });
     }
   });

@@ -9,7 +9,10 @@ import { eventually } from '../../support/eventually';
 
 const value = 'the value as it was written';
 
-/** Writes over each copy of some bytes in the database. A member maps that file into memory, so it serves the change at once. */
+/**
+ * Writes over each copy of some bytes in the database. A member maps that file into memory, so it serves the change at
+ * once.
+ */
 async function overwrite({ dataDirectory }: EtcdMember, before: Buffer, after: Buffer): Promise<void> {
   const path = join(dataDirectory, 'member/snap/db');
   await eventually('the bytes in the database', async () => (await readFile(path)).includes(before));

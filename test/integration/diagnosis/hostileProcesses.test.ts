@@ -40,7 +40,9 @@ describe('the probe of a node with other users', () => {
   });
   afterEach(async () => {
     process.env.PATH = PATH;
-    await (root && rm(root, { recursive: true }));
+    if (root) {
+      await rm(root, { recursive: true });
+    }
   });
 
   it('finds the member and its API server among hundreds of lookalikes', async () => {

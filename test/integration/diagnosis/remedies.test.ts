@@ -25,7 +25,10 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
     return JSON.parse((await runCommandLine(['diagnose', cluster?.folder ?? '', '-o', 'json'])).stdout).causes;
   }
 
-  /** Checks the cause, runs its commands, and waits until the cluster is healthy and the diagnosis says so. Returns the commands. */
+  /**
+   * Checks the cause, runs its commands, and waits until the cluster is healthy and the diagnosis says so. Returns the
+   * commands.
+   */
   async function cure(id: string, node: ServiceNode, count: number, members = [node.name]): Promise<string> {
     const found = await causes();
     assert.deepEqual(

@@ -43,7 +43,10 @@ class Follower {
     });
   }
 
-  /** Resolves with the first report that has the property. Like its page, it reads one only after a change. Fails if the run ends. */
+  /**
+   * Resolves with the first report that has the property. Like its page, it reads one only after a change. Fails if the
+   * run ends.
+   */
   async until(isReached: (report: KeyUseReport) => boolean): Promise<KeyUseReport> {
     let report: KeyUseReport | undefined;
     let changes: number | undefined;

@@ -326,11 +326,9 @@ describe('the tools for agents', function () {
       Buffer.from(secret).toString('hex').slice(0, 20),
     ]);
     const leak = new RegExp(traces.map(trace => trace.replaceAll('+', '\\+')).join('|'));
-    const [key, secret, revision] = [
-      () => random.pick(keys),
-      () => random.pick(secrets),
-      () => String(1 + random.below(520)),
-    ];
+    const key = () => random.pick(keys);
+    const secret = () => random.pick(secrets);
+    const revision = () => String(1 + random.below(520));
     const prefix = () => key().replace(/\d$/, '');
     const cheap: readonly (() => readonly [string, object])[] = [
       () => ['read', { what: 'get', key: key(), showManagedFields: true }],

@@ -106,7 +106,8 @@ describe('the capabilities, without VS Code', () => {
     await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member'), copy, { recursive: true });
     await writeFile(`${path}.gz`, gzipSync(await readFile(path)));
     const options = { unpackingDirectory: folder };
-    const [snapshot, log] = [await openFileSource(`${path}.gz`, options), await openFileSource(copy, options)];
+    const snapshot = await openFileSource(`${path}.gz`, options);
+    const log = await openFileSource(copy, options);
     undo.push(() => Promise.all([snapshot.close(), log.close()]));
     assert.deepEqual([cluster, snapshot, log].map(sourceKind), ['cluster', 'snapshot', 'log']);
     for (const opened of [cluster, snapshot, log]) {

@@ -132,7 +132,8 @@ describe('the capabilities that change keys, without VS Code', () => {
   });
 
   it('refuse an object that does not belong at its key, also as exact bytes', async () => {
-    const [key, other] = ['/registry/configmaps/shop/web', '/registry/configmaps/ci/web'];
+    const key = '/registry/configmaps/shop/web';
+    const other = '/registry/configmaps/ci/web';
     const json = (fields: object) => JSON.stringify({ ...object('ConfigMap', 'web', 'shop'), ...fields });
     await change('put', { key, value: json({}) });
     const file = join(folder, 'web.bin');

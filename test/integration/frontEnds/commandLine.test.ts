@@ -232,11 +232,10 @@ describe('the command line', function () {
   });
 
   it('keeps keys and values that are not text, through put, get, export and import @slow', async () => {
-    const [key, value] = [
-      Buffer.from('/bytes/\xff\x00\\', 'latin1'),
-      Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
-    ];
-    const [valueFile, exported] = [join(folder, 'value'), join(folder, 'keys.jsonl')];
+    const key = Buffer.from('/bytes/\xff\x00\\', 'latin1');
+    const value = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
+    const valueFile = join(folder, 'value');
+    const exported = join(folder, 'keys.jsonl');
     await writeFile(valueFile, value);
     await run(['put', '/bytes/\\xff\\x00\\\\', '--file', valueFile, '--yes']);
     const listed = (await run(['list', '/bytes/'])).stdout.trimEnd();
@@ -335,7 +334,8 @@ describe('the command line', function () {
     const value = bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'Widget', metadata: { managedFields } }));
     const result = ended(startCommandLine(['watch', '/restored/', '--limit', '1'], variables));
     // Nothing shows when the watch has begun.
-    for (let [index, isOver] = [0, false]; !isOver; index++) {
+    let isOver = false;
+    for (let index = 0; !isOver; index++) {
       await store.put(bytesFromText(`/restored/${index}`), value);
       isOver = await Promise.race([result.then(() => true), sleep(200, false)]);
     }
@@ -413,7 +413,8 @@ describe('the command line', function () {
 
   it('restores from a snapshot and a log together @slow', async () => {
     const [endpoint = ''] = etcd.endpoints;
-    const [backup, copy] = [join(folder, 'night.db'), join(folder, 'night')];
+    const backup = join(folder, 'night.db');
+    const copy = join(folder, 'night');
     assert.equal((await run(['snapshot', 'save', backup])).code, 0);
     await putTogether(
       endpoint,

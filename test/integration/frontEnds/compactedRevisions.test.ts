@@ -25,7 +25,8 @@ describe('the last value of a key before a compaction', function () {
       const { code, stdout, stderr } = await runCommandLine(args, { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
       return `${code} ${stdout}${stderr}`;
     };
-    const [gone, kept] = [await put('/app/mode', 'old'), await put('/app/mode', 'good')];
+    const gone = await put('/app/mode', 'old');
+    const kept = await put('/app/mode', 'good');
     await store.maintenance.compact(store.endpoints[0] ?? '', await put('/app/other', 'later'), {
       timeoutMilliseconds: 20_000,
     });

@@ -1,4 +1,7 @@
-/** Runs the commands in README.md and docs/. A page marks the others by a part of their text: `<!-- not run by tests: --ssh, docker -->`. */
+/**
+ * Runs the commands in README.md and docs/. A page marks the others by a part of their text:
+ * `<!-- not run by tests: --ssh, docker -->`.
+ */
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';

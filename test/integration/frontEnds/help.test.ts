@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { capabilities, capabilityNames } from '../../../src/capabilities';
 import { examples } from '../../../src/cli/help';
+import { presentItems } from '../../../src/core/base/collections';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
@@ -50,13 +51,15 @@ describe('the help of the command line', () => {
       for (const [name, all] of examples) {
         // test/nodes runs those that require real nodes.
         const lines = all.filter(line => !line.includes('--ssh'));
-        await (name === 'member promote' && etcd.addLearner());
+        if (name === 'member promote') {
+          await etcd.addLearner();
+        }
         const capability = capabilityNames.find(each => each === name);
         const hasJson = capability && (await capabilities[capability]()).effect === 'reads';
         // The addresses of new members lead nowhere, and a watch has no end.
         const timeLimit = name === 'watch' ? ['--seconds=1'] : [];
         const added = /^member (add|update|remove)/.test(name) ? ['--dry-run'] : timeLimit;
-        for (const line of [...lines, ...(hasJson ? [`${lines[0]} -o json`] : [])]) {
+        for (const line of presentItems([...lines, hasJson && `${lines[0]} -o json`])) {
           const words = Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word).slice(1);
           const { code, stdout, stderr } = await (line === lines[0] ? runInNewProcess : run)(...words, ...added);
           const [time] = /"(?:time|from|to|since|\w+(?:At|Time|Since|After|Before))": 1\d{12}\b/.exec(stdout) ?? [];

@@ -16,7 +16,8 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 
 const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const recent = '/registry/configmaps/shop/recent';
-const [earlyKeys, lateKeys] = [1500, 100];
+const earlyKeys = 1500;
+const lateKeys = 100;
 
 /** The arguments of each capability that reads keys. */
 const calls: Partial<Record<CapabilityName, readonly string[]>> = {
@@ -82,7 +83,10 @@ describe('an answer from an incomplete source', function () {
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** Runs each capability with a report and with data as its output, and returns those that do not say that they are incomplete. */
+  /**
+   * Runs each capability with a report and with data as its output, and returns those that do not say that they are
+   * incomplete.
+   */
   async function silentOn(options: readonly string[], gap: RegExp, applies = (_name: string) => true) {
     const silent: string[] = [];
     for (const [name, args] of Object.entries(calls).filter(([each]) => applies(each))) {

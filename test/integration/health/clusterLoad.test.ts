@@ -11,9 +11,11 @@ describe('the load of a cluster @newEtcd', () => {
   it('shows a client that lists everything as Range calls and bytes sent, next to the keys that are written most', async () => {
     const etcd = await startEtcd();
     const { endpoints } = etcd;
-    const [store, client] = [await openEtcd({ endpoints }), await openEtcd({ endpoints })];
+    const store = await openEtcd({ endpoints });
+    const client = await openEtcd({ endpoints });
     try {
-      const [lists, size] = [40, 50_000];
+      const lists = 40;
+      const size = 50_000;
       await client.put(bytesFromText('/large'), new Uint8Array(size));
       const list = () => client.range(prefixRange(bytesFromText('/')));
       // Not counted: that is before the measurement.

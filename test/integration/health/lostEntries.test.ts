@@ -10,7 +10,8 @@ describe('a member whose write-ahead log has lost entries @slow', () => {
     const etcd = await startEtcd();
     try {
       const [member = assert.fail()] = etcd.members;
-      const [log, earlier] = [join(member.dataDirectory, 'member/wal'), join(member.dataDirectory, 'earlier')];
+      const log = join(member.dataDirectory, 'member/wal');
+      const earlier = join(member.dataDirectory, 'earlier');
       await cp(log, earlier, { recursive: true, filter: path => !path.endsWith('.tmp') });
       const store = await openEtcd({ endpoints: etcd.endpoints });
       await Promise.all(Array.from({ length: 100 }, () => store.put(Buffer.from('a'), Buffer.from('b')))).finally(() =>

@@ -1,4 +1,6 @@
-/** Health and Members name each member that does not serve, with the state and the remedy that Diagnose and Repair use. */
+/**
+ * Health and Members name each member that does not serve, with the state and the remedy that Diagnose and Repair use.
+ */
 import assert from 'node:assert/strict';
 import { Etcd3 } from 'etcd3';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
@@ -106,7 +108,8 @@ describe('the state of a member', function () {
         const { members, quorum } = await collectMembers(store);
         return quorum?.isProven === true && members.find(({ name }) => name === 'member3')?.status.value?.leader === 0n;
       });
-      const [health, members] = [await run('health', etcd.endpoints), await run('members', etcd.endpoints)];
+      const health = await run('health', etcd.endpoints);
+      const members = await run('members', etcd.endpoints);
       for (const text of [health, members]) {
         assert.match(text, /^1 [^✓▲✕]*▲ member3 is cut off from a majority; one more failure loses quorum/);
       }

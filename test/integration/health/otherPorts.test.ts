@@ -42,7 +42,8 @@ describe('what peers and other clients depend on @slow', () => {
     const use = ({ certificate, key }: CertificateAndKey) => writeFile(join(folder, 'peer.pem'), certificate + key);
     await Promise.all([use(server), writeFile(join(folder, 'ca.pem'), ca)]);
     const [clientPort, peerPort] = await freePorts(2);
-    const [client, peer] = [`http://127.0.0.1:${clientPort}`, `https://127.0.0.1:${peerPort}`];
+    const client = `http://127.0.0.1:${clientPort}`;
+    const peer = `https://127.0.0.1:${peerPort}`;
     const member = await startGuarded((await findEtcd(etcdVersionUnderTest())).etcd, [
       `--data-dir=${join(folder, 'data')}`,
       ...['listen-client-urls', 'advertise-client-urls'].map(flag => `--${flag}=${client}`),

@@ -372,7 +372,8 @@ describe('a situation from a public report', function () {
       assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'The members hold different data']);
       assert.match(verdict.detail ?? '', warning);
 
-      // The dashboard stays red after a check that missed the gap, but not for ever, and not after the member was stopped.
+      // The dashboard stays red after a check that missed the gap, but not for ever, and not after the member was
+      // stopped.
       const missed = await collectMembers(store);
       const gapAfter = (next: ClusterFacts) => {
         const memory = new GapMemory();

@@ -209,7 +209,8 @@ describe('changes of many keys', function () {
   });
 
   it('are not taken for those of somebody else if the cluster carries them out late', async () => {
-    const [late, changed] = [bytesFromText('/late/1'), bytesFromText('/late/2')];
+    const late = bytesFromText('/late/1');
+    const changed = bytesFromText('/late/2');
     const plan = await planChanges(
       store,
       [late, changed].map(key => ({ key, value: bytesFromText('ours') })),

@@ -42,13 +42,11 @@ describe('moving keys', function () {
 
   const fill = async (keys: readonly string[]) => {
     for (let from = 0; from < keys.length; from += 100) {
-      const writes = keys
-        .slice(from, from + 100)
-        .map(key => ({
-          key: Buffer.from(key, 'latin1'),
-          value: bytesFromText(`value of ${key}`),
-          expectedModRevision: 0n,
-        }));
+      const writes = keys.slice(from, from + 100).map(key => ({
+        key: Buffer.from(key, 'latin1'),
+        value: bytesFromText(`value of ${key}`),
+        expectedModRevision: 0n,
+      }));
       assert.deepEqual((await store.writeTogether(writes)).conflicts, []);
     }
   };

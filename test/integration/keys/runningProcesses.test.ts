@@ -35,7 +35,8 @@ describe('keys of running processes', function () {
 
   /** Lets pg1 lead, as Patroni writes it, saves that state, and fails over to pg2. */
   async function failOver() {
-    const [file, snapshot] = [join(folder, 'keys.jsonl'), join(folder, 'keys.db')];
+    const file = join(folder, 'keys.jsonl');
+    const snapshot = join(folder, 'keys.db');
     await etcd.etcdctl(['put', config, 'ttl=30']);
     await etcd.etcdctl(['put', leader, 'pg1', `--lease=${await newLease()}`]);
     await run('export', '/service/', '--out', file);

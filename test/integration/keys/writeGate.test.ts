@@ -209,9 +209,11 @@ describe('the gate for writes', function () {
       it(`${path}: ${name}`, async () => {
         const key = bytesFromText(hazard.key);
         const { revision } = await store.put(key, value);
-        await (former && (isWarning || path === 'replace')
-          ? store.put(key, sealed.seal(key, former, 'one'))
-          : store.delete(key));
+        if (former && (isWarning || path === 'replace')) {
+          await store.put(key, sealed.seal(key, former, 'one'));
+        } else {
+          await store.delete(key);
+        }
         const before = await store.get(key);
         assert.match(await attempt({ key, value, before, revision }), expected);
         if (!isWarning) {

@@ -57,7 +57,9 @@ describe('operations as capabilities', function () {
   };
 
   it('compact plans without writing, and then removes exactly the history before a revision', async () => {
-    const [first, second] = [await write(), await write(), await write()];
+    const first = await write();
+    const second = await write();
+    await write();
     const change = await runToResult(compactCapability, source, { revision: Number(second) });
     assert.deepEqual([change.question, change.mustType], ["Compact 'lab'?", undefined]);
     assert.match((await apply(change, AbortSignal.abort())).sentence, /^Canceled after 0 of 1 steps/);

@@ -60,7 +60,10 @@ describe('a plan that is carried out on three members', function () {
     return runPlan(store, await planned(), { journalFolder, patienceMilliseconds: 3000, ...options });
   }
 
-  /** The loss of the leader is a different case: the requests that the other members forward to it fail too, and a new leader stops a plan. */
+  /**
+   * The loss of the leader is a different case: the requests that the other members forward to it fail too, and a new
+   * leader stops a plan.
+   */
   async function follower() {
     const { members } = await collectMembers(store, { isBrief: true });
     const found = members.find(({ role }) => role === 'follower');

@@ -4,7 +4,8 @@ import { withEtcd } from '../../support/etcd/withEtcd';
 
 it('the revision before some deletions precedes the mark of an object that was removed later', () =>
   withEtcd({}, async ({ etcd }) => {
-    const [pod, other] = ['/registry/pods/shop/a', '/registry/configmaps/shop/a'];
+    const pod = '/registry/pods/shop/a';
+    const other = '/registry/configmaps/shop/a';
     const put = (key: string, kind: string, metadata: object) =>
       etcd.etcdctl(['put', key, JSON.stringify({ apiVersion: 'v1', kind, metadata })]);
     await put(other, 'ConfigMap', {});

@@ -26,7 +26,10 @@ const ownedBy = (kind: string, name: string, digit: number) => ({
 });
 const bytesOf = (object: StoredObject) => bytes(JSON.stringify({ apiVersion: 'v1', ...object }));
 
-/** A custom resource that owns another, which owns Secrets and a claim: all of them are garbage-collected with the first. */
+/**
+ * A custom resource that owns another, which owns Secrets and a claim: all of them are garbage-collected with the
+ * first.
+ */
 const database: Readonly<Record<string, StoredObject>> = {
   '/registry/db.example.com/clusters/shop/db': { kind: 'Cluster', metadata: { uid: uid(1) } },
   '/registry/db.example.com/instances/shop/db-1': {

@@ -89,7 +89,8 @@ describe('restoring Kubernetes objects', function () {
     const before = await read('replicasets/shop/web-df8796845');
     const { plan, report } = await restore(key => isInNamespace(key, { namespace: 'shop' }, registryPrefixes));
     assert.ok(report.applied.every(({ outcome }) => outcome === 'done'));
-    const [deployment, replicaSet] = [await read('deployments/shop/web'), await read('replicasets/shop/web-df8796845')];
+    const deployment = await read('deployments/shop/web');
+    const replicaSet = await read('replicasets/shop/web-df8796845');
     assert.notEqual(replicaSet?.links.uid, before?.links.uid);
     assert.equal(replicaSet?.links.owners[0]?.uid, deployment?.links.uid);
     assert.notEqual(deployment?.links.uid, before?.links.owners[0]?.uid);
@@ -218,7 +219,9 @@ describe('restoring Kubernetes objects', function () {
         leftRevision: revision,
         rightRevision: now.revision,
       })) {
-        found.push(...(each.kind === 'changed' ? [each] : []));
+        if (each.kind === 'changed') {
+          found.push(each);
+        }
       }
       const same = await sameExceptUids({ ...side, revision }, { ...side, revision: now.revision }, found);
       return { found, same };
@@ -277,7 +280,8 @@ describe('restoring Kubernetes objects', function () {
         async revision => (await store.range({ ...owned, revision })).keyValues,
       ),
     );
-    // No operator misses any when it sees its object, and the garbage collector never sees one whose owner does not exist.
+    // No operator misses any when it sees its object, and the garbage collector never sees one whose owner does not
+    // exist.
     assert.deepEqual([linked(earlier ?? []), then?.length, now?.length, linked(now ?? [])], [0, 300, 300, 300]);
     assert.equal(linksOf(now?.[299]?.value ?? assert.fail()).owners[0]?.uid, linksOf(found.value).uid);
     assert.equal(new Set(now?.map(({ modRevision }) => modRevision)).size, 300);
@@ -352,13 +356,15 @@ describe('restoring Kubernetes objects', function () {
 
   for (const isTerminating of [false, true]) {
     it(`brings back ${isTerminating ? 'terminating' : 'deleted'} claims with their StatefulSet after Undo`, async () => {
-      const [owner, claim] = ['statefulsets/shop/db', 'persistentvolumeclaims/shop/data-db-0'];
+      const owner = 'statefulsets/shop/db';
+      const claim = 'persistentvolumeclaims/shop/data-db-0';
       const object = (kind: string, name: string, more: object) => ({
         apiVersion: kind === 'StatefulSet' ? 'apps/v1' : 'v1',
         kind,
         metadata: { name, namespace: 'shop', ...more },
       });
-      const [uid, claimUid] = ['11111111-1111-4111-8111-111111111111', '22222222-2222-4222-8222-222222222222'];
+      const uid = '11111111-1111-4111-8111-111111111111';
+      const claimUid = '22222222-2222-4222-8222-222222222222';
       const references = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid }];
       const write = async (name: string, value: object) =>
         store.put(bytesFromText(`/registry/${name}`), bytesFromText(JSON.stringify(value)));
@@ -377,7 +383,8 @@ describe('restoring Kubernetes objects', function () {
         changes: [{ change: { key, lease: 0n, before }, outcome: 'done', revision }],
       });
       assert.deepEqual([undone.restored, undone.conflicts], [2, 0]);
-      const [ownerNow, claimNow] = [await read(owner), await read(claim)];
+      const ownerNow = await read(owner);
+      const claimNow = await read(claim);
       assert.equal(claimNow?.links.isTerminating, false);
       assert.equal(claimNow?.links.uid, claimUid);
       assert.equal(claimNow?.links.owners[0]?.uid, ownerNow?.links.uid);

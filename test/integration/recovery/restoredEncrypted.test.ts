@@ -13,7 +13,8 @@ import { sourceOver } from '../../support/sources';
 
 it('a comparison does not list an encrypted object that was restored for an owner with a new uid', async function () {
   this.timeout(60_000);
-  const [etcd, sealed] = [await startEtcd(), await sealedValues()];
+  const etcd = await startEtcd();
+  const sealed = await sealedValues();
   const store = await openEtcd({ endpoints: etcd.endpoints });
   try {
     const objects = ownedObjects('shop', 2);

@@ -52,7 +52,8 @@ describe('replacing a text in values', () => {
 
   /** Returns what would be stored for a value. */
   async function written(key: string, value: string, changes: readonly TextChange[], leftOut: LeftOut = new Map()) {
-    const [name, stored] = [bytesFromText(key), bytesFromText(value)];
+    const name = bytesFromText(key);
+    const stored = bytesFromText(value);
     const replacer = await valueReplacer(connectionId, changes, registryPrefixes);
     const result = await replacer.replace({ key: name, value: stored }, wantedIn(leftOut, name));
     return typeof result === 'object' ? textFromBytes(result.value) : result;
@@ -113,7 +114,8 @@ describe('replacing a text in values', () => {
     const { schema } = await readSchemaFile(join(repositoryRoot, 'test/fixtures/protobuf/order.binpb'));
     const messageTypeOf = () => ({ name: 'shop.v1.Order', schema });
     // Both have the state PAID, whose name is not in the bytes. The second one also has a field 100.
-    const [known, newer] = [bytesFromText('/orders/known'), bytesFromText('/orders/newer')];
+    const known = bytesFromText('/orders/known');
+    const newer = bytesFromText('/orders/newer');
     const value = Buffer.from('08071801', 'hex');
     await store.put(known, value);
     await store.put(newer, Buffer.from('08081801a00601', 'hex'));

@@ -61,7 +61,8 @@ describe('the name of a key or an object', () => {
   it('can be what a report prints, for every object of a real cluster', async () => {
     let count = 0;
     for (const { key, value } of storedKeys()) {
-      const [object, { kind }] = [objectOfKey(key, undefined), decodeValue(key, value)];
+      const object = objectOfKey(key, undefined);
+      const { kind } = decodeValue(key, value);
       // The leases of API servers are stored as Endpoints, which no API returns.
       if (object && kind && !/^(master|peerserver)leases$/.test(object.resource)) {
         const text = objectText({ ...object, kind });

@@ -328,7 +328,9 @@ describe('saving a document', function () {
     const saveObject = (name: string, text: string, request: Partial<SaveRequest> = {}) =>
       save(text, { target: targetOf(name), ...request });
 
-    /** Returns an object with the managedFields of a saved one, in which only `spec.replicas` must belong to etcdscope. */
+    /**
+     * Returns an object with the managedFields of a saved one, in which only `spec.replicas` must belong to etcdscope.
+     */
     const withEntriesOf = (saved: JsonObject, object: JsonObject): JsonObject => {
       const managedFields = listAt(saved, 'metadata', 'managedFields');
       const { manager, fieldsV1 } = objectAt(managedFields.at(-1));

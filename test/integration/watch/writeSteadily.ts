@@ -5,8 +5,8 @@ import { isOutage } from '../../../src/core/base/errors';
 import type { Write } from './watchRecorder';
 
 /**
- * Writes under a prefix, one key after another, deleting every fifth again, until told to stop; resolves with all that was
- * written. Goes on while a member is down: what may or may not have been done is looked up by its revision.
+ * Writes under a prefix, one key after another, deleting every fifth again, until told to stop; resolves with all that
+ * was written. Goes on while a member is down: what may or may not have been done is looked up by its revision.
  */
 export function writeSteadily(store: EtcdStore, prefix: string, pauseMilliseconds = 5) {
   const writes: Write[] = [];

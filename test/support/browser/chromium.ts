@@ -43,7 +43,10 @@ export async function launchChromium(): Promise<Browser> {
 /** VS Code's progress bars and spinners, which move whatever its settings say. */
 const spinners = '.progress-bit, .codicon-loading, .codicon-modifier-spin, .codicon-tree-item-loading';
 
-/** Opens a page in which they do not move. Without a graphics card, drawing them takes processor time from what a test waits for. */
+/**
+ * Opens a page in which they do not move. Without a graphics card, drawing them takes processor time from what a test
+ * waits for.
+ */
 export async function openStillPage(browser: Browser, viewport?: ViewportSize): Promise<Page> {
   const page = await browser.newPage(viewport && { viewport });
   await page.addInitScript(`if (window === top) {

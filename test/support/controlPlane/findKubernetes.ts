@@ -1,4 +1,7 @@
-/** Finds ready-made programs of Kubernetes, or fetches them into the cache. Compiling them would take a quarter of an hour. */
+/**
+ * Finds ready-made programs of Kubernetes, or fetches them into the cache. Compiling them would take a quarter of an
+ * hour.
+ */
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cachedDirectory } from '../cache';
@@ -11,7 +14,8 @@ const programs = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler']
 export type KubernetesProgram = (typeof programs)[number];
 
 /**
- * Returns the folder with the programs of a control plane: `KUBERNETES_BIN`, or conda-forge's package `kubernetes-server`.
+ * Returns the folder with the programs of a control plane: `KUBERNETES_BIN`, or conda-forge's package
+ * `kubernetes-server`.
  * @throws {UnavailableError} if they cannot be fetched.
  */
 export async function findKubernetes(): Promise<string> {

@@ -1,4 +1,7 @@
-/** Does what a kubelet does for the control plane, without running containers: it renews its Lease, starts Pods and ends them. */
+/**
+ * Does what a kubelet does for the control plane, without running containers: it renews its Lease, starts Pods and ends
+ * them.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ApiClient, ApiObject } from './apiClient';
 

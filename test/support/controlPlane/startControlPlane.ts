@@ -50,7 +50,8 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
     const [port] = await freePorts(1);
     const url = `https://127.0.0.1:${port}`;
     const { token, ca, files } = await writeCredentials(folder, url);
-    const [auditLog, policy] = [join(folder, 'audit.log'), join(folder, 'audit-policy.json')];
+    const auditLog = join(folder, 'audit.log');
+    const policy = join(folder, 'audit-policy.json');
     const rules = [{ level: 'RequestResponse', verbs: ['create', 'update', 'patch'], resources: [{ group: 'apps' }] }];
     await writeFile(policy, JSON.stringify({ apiVersion: 'audit.k8s.io/v1', kind: 'Policy', rules }));
     const startApiServer = () =>
@@ -85,7 +86,8 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
     const client = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false };
     const startControllers = () => start('kube-controller-manager', { ...client, 'root-ca-file': files.ca });
     let controllers = await startControllers();
-    // 1.34.3 has left a Pod unschedulable after its claim was bound. By default, it tries such a Pod again only after five minutes.
+    // 1.34.3 has left a Pod unschedulable after its claim was bound. By default, it tries such a Pod again only after
+    // five minutes.
     const startScheduler = () => start('kube-scheduler', { ...client, 'pod-max-in-unschedulable-pods-duration': '1s' });
     let scheduler = await startScheduler();
     let stopNode = await startSimulatedNode(api);
@@ -108,7 +110,8 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
       await work();
       apiServer = await startApiServer();
       await untilReady();
-      [controllers, scheduler] = [await startControllers(), await startScheduler()];
+      controllers = await startControllers();
+      scheduler = await startScheduler();
       stopNode = await startSimulatedNode(api);
     };
     return { etcd, api, auditLog, kubeconfig: files.kubeconfig, freeze, restartControllers, whileStopped, stop };

@@ -23,8 +23,8 @@ export interface Demo {
 }
 
 /**
- * Starts an etcd with a Kubernetes cluster's state, and a VS Code with the extension connected to it. On a machine where no
- * etcd can be started, VS Code opens the snapshot with that state instead.
+ * Starts an etcd with a Kubernetes cluster's state, and a VS Code with the extension connected to it. On a machine
+ * where no etcd can be started, VS Code opens the snapshot with that state instead.
  */
 export async function startDemo(step: Step): Promise<Demo> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdscope-demo-'));

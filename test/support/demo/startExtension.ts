@@ -5,8 +5,8 @@ import { views } from '../../../src/manifest/ids';
 import { busyDeployment, busyPods } from '../production/workload';
 
 /**
- * Installs an extension that shows the Overview of a snapshot, or that of the cluster beside an object, once the window is ready.
- * VS Code has no argument that would run a command.
+ * Installs an extension that shows the Overview of a snapshot, or that of the cluster beside an object, once the window
+ * is ready. VS Code has no argument that would run a command.
  */
 export async function showOverviewAtStart(extensionsDirectory: string, snapshot?: string): Promise<void> {
   const folder = join(extensionsDirectory, 'etcdscope.demo-0.0.0');

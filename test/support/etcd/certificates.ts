@@ -39,8 +39,8 @@ export interface TestCertificates {
 }
 
 /**
- * A fresh authority and everything it signed; keys are on the P-256 curve. Server certificates name localhost, 127.0.0.1,
- * 127.0.0.2 and ::1.
+ * A fresh authority and everything it signed; keys are on the P-256 curve. Server certificates name localhost,
+ * 127.0.0.1, 127.0.0.2 and ::1.
  */
 export function makeCertificates(): TestCertificates {
   const authority = issueCertificate({ ...authorityShape, commonName: 'etcdscope test CA' });

@@ -25,7 +25,10 @@ export function withIndexOf(later: Buffer, database: Buffer): Buffer {
   return copy;
 }
 
-/** Deletes the first file of a write-ahead log. Also cuts off the zeros that etcd allocates in advance, so that the others can be read often. */
+/**
+ * Deletes the first file of a write-ahead log. Also cuts off the zeros that etcd allocates in advance, so that the
+ * others can be read often.
+ */
 export async function deleteFirstFile(wal: string): Promise<void> {
   const [first = '', ...others] = (await readdir(wal)).filter(name => name.endsWith('.wal')).sort();
   await rm(join(wal, first));

@@ -87,7 +87,8 @@ export async function recordDeadMember(
   };
   try {
     const random = seededRandom(seed);
-    const [registry, others] = [new RegistryRequests(random), new RandomRequests(random)];
+    const registry = new RegistryRequests(random);
+    const others = new RandomRequests(random);
     let large = 0;
     const work = async (isCompacted: boolean) => {
       for (let sent = 0; sent < count; sent++) {
@@ -102,7 +103,11 @@ export async function recordDeadMember(
             success: [{ request_put: { key, value } }],
           });
         }
-        await (requests === 'registry' ? registry.send(endpoint) : others.send(endpoint, 0n));
+        if (requests === 'registry') {
+          await registry.send(endpoint);
+        } else {
+          await others.send(endpoint, 0n);
+        }
       }
       if (isCompacted) {
         await postJson(endpoint, 'kv/compaction', { revision: String(await caughtUp()), physical: true });
@@ -122,7 +127,9 @@ export async function recordDeadMember(
     await work(true);
     const old = await backUp(oldBackup);
     await work(true);
-    await (isPurged && fillLogFile(endpoint));
+    if (isPurged) {
+      await fillLogFile(endpoint);
+    }
     await work(false);
     const next = await backUp(newBackup);
     await work(true);
@@ -131,7 +138,9 @@ export async function recordDeadMember(
     const { leases = [] } = (await postJson(endpoint, 'lease/leases', {})) as { leases?: { ID: string }[] };
     for (const { ID } of leases) {
       const { grantedTTL } = await postJson(endpoint, 'lease/timetolive', { ID });
-      await (Number(grantedTTL ?? 0) < 60 && postJson(endpoint, 'lease/revoke', { ID }));
+      if (Number(grantedTTL ?? 0) < 60) {
+        await postJson(endpoint, 'lease/revoke', { ID });
+      }
     }
     await store.put(bytesFromText('/last'), bytesFromText('word'));
     const revision = await caughtUp();
@@ -140,7 +149,11 @@ export async function recordDeadMember(
     const keysAt = (at: number) => {
       const keys = new Map<string, string>();
       for (const event of events.filter(({ modRevision }) => modRevision <= at)) {
-        void (event.type === 'put' ? keys.set(nameOf(event.key), stateOf(event)) : keys.delete(nameOf(event.key)));
+        if (event.type === 'put') {
+          keys.set(nameOf(event.key), stateOf(event));
+        } else {
+          keys.delete(nameOf(event.key));
+        }
       }
       return keys;
     };
@@ -173,7 +186,10 @@ export async function losePage(path: string, page: number): Promise<void> {
   await file.close();
 }
 
-/** Restores a snapshot as the plan does not: without raising its revision. Runs a test with the etcd that starts from it. */
+/**
+ * Restores a snapshot as the plan does not: without raising its revision. Runs a test with the etcd that starts from
+ * it.
+ */
 export async function withRestored<T>(
   snapshot: string,
   test: (etcd: RunningEtcd) => Promise<T>,

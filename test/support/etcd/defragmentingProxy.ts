@@ -16,8 +16,8 @@ async function listen(server: Server): Promise<number> {
 }
 
 /**
- * Shows a real member as it looks while it defragments (seen with etcd 3.5 and 3.6): no call is answered, and its metrics say why. A real
- * defragmentation of test data ends too soon to be observed.
+ * Shows a real member as it looks while it defragments (seen with etcd 3.5 and 3.6): no call is answered, and its
+ * metrics say why. A real defragmentation of test data ends too soon to be observed.
  */
 export async function startDefragmentingProxy(): Promise<DefragmentingProxy> {
   const grpc = createHttp2Server().on('stream', stream => stream.on('error', () => {}));

@@ -4,8 +4,8 @@ const megabytes = 64;
 const writers = 4;
 
 /**
- * Writes to the log of an etcd until it begins a new file. The transactions fail, so that nothing else changes: etcd logs their values
- * nevertheless.
+ * Writes to the log of an etcd until it begins a new file. The transactions fail, so that nothing else changes: etcd
+ * logs their values nevertheless.
  */
 export async function fillLogFile(endpoint: string): Promise<void> {
   const key = Buffer.from('/never-written').toString('base64');

@@ -7,12 +7,15 @@ import { createServer, type Server } from 'node:net';
 const firstPort = 10_000;
 const lastPort = 32_767;
 
-/** `fetch` refuses this one (https://fetch.spec.whatwg.org/#port-blocking), and so the tests could not ask for metrics. */
+/**
+ * `fetch` refuses this one (https://fetch.spec.whatwg.org/#port-blocking), and so the tests could not ask for metrics.
+ */
 const blockedPort = 10_080;
 
 /**
- * Tests run in several processes, and each takes ports from a block of its own. Otherwise a server of one could take the port of a member
- * that another has just stopped: a client would reach the wrong cluster there, and the member could not start again.
+ * Tests run in several processes, and each takes ports from a block of its own. Otherwise a server of one could take
+ * the port of a member that another has just stopped: a client would reach the wrong cluster there, and the member
+ * could not start again.
  */
 const blockSize = 1000;
 const blocks = Math.floor((lastPort - firstPort + 1) / blockSize);

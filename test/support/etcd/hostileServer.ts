@@ -37,7 +37,9 @@ export interface RecordedCall {
 
 export interface HostileServer {
   readonly endpoint: string;
-  /** What it answers, by path: a message, or an error. Without one it sends an empty message, or a status with a leader. */
+  /**
+   * What it answers, by path: a message, or an error. Without one it sends an empty message, or a status with a leader.
+   */
   readonly answers: Map<string, Uint8Array | { readonly code: status; readonly details: string }>;
   /** Messages that each watch gets, once it asks for anything. */
   readonly watchMessages: Uint8Array[];

@@ -1,9 +1,11 @@
 /**
- * Signs certificates of any shape with node:crypto: a machine with nothing but Node has no `openssl` command, and a fresh
- * elliptic-curve certificate takes a millisecond this way. Format: RFC 5280.
+ * Signs certificates of any shape with node:crypto: a machine with nothing but Node has no `openssl` command, and a
+ * fresh elliptic-curve certificate takes a millisecond this way. Format: RFC 5280.
  */
+
 import { constants, createHash, generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
 import { isIP } from 'node:net';
+import { presentItems } from '../../../src/core/base/collections';
 import { contextTag, der, derObjectIdentifier, derSequence, derTag, derTime, derTrue } from './derWriter';
 
 export type KeyType = 'P-256' | 'P-384' | 'P-521' | 'Ed25519' | 'RSA-1024' | 'RSA-2048';
@@ -96,18 +98,20 @@ export function issueCertificate(shape: CertificateShape, issuer?: Issued): Issu
   const hasExtensions = shape.version !== 1;
   const extensions = derSequence(...listExtensions(shape, keyIdentifier, signer.keyIdentifier));
   const toBeSigned = derSequence(
-    ...(hasExtensions ? [der(contextTag(0, true), derInteger(2))] : []),
-    // A leading byte below 0x80 keeps the number positive, one above 0 keeps it minimal.
-    der(derTag.integer, shape.serial ?? Buffer.concat([Buffer.from([0x41]), randomBytes(15)])),
-    algorithm.identifier,
-    derName(signer.commonName),
-    derSequence(
-      derTime(shape.notBefore ?? new Date(Date.now() - day)),
-      derTime(shape.notAfter ?? new Date(Date.now() + 30 * day)),
-    ),
-    derName(shape.commonName),
-    publicKey,
-    ...(hasExtensions ? [der(contextTag(3, true), extensions)] : []),
+    ...presentItems([
+      hasExtensions && der(contextTag(0, true), derInteger(2)),
+      // A leading byte below 0x80 keeps the number positive, one above 0 keeps it minimal.
+      der(derTag.integer, shape.serial ?? Buffer.concat([Buffer.from([0x41]), randomBytes(15)])),
+      algorithm.identifier,
+      derName(signer.commonName),
+      derSequence(
+        derTime(shape.notBefore ?? new Date(Date.now() - day)),
+        derTime(shape.notAfter ?? new Date(Date.now() + 30 * day)),
+      ),
+      derName(shape.commonName),
+      publicKey,
+      hasExtensions && der(contextTag(3, true), extensions),
+    ]),
   );
   const signature = der(derTag.bitString, Buffer.from([0]), algorithm.sign(toBeSigned));
   const base64 = derSequence(toBeSigned, algorithm.identifier, signature).toString('base64');
@@ -187,7 +191,7 @@ function listExtensions(shape: CertificateShape, keyIdentifier: Buffer, issuerKe
   ];
   if (basicConstraints) {
     const { isAuthority, pathLength } = basicConstraints;
-    const fields = [...(isAuthority ? [derTrue()] : []), ...(pathLength === undefined ? [] : [derInteger(pathLength)])];
+    const fields = presentItems([isAuthority && derTrue(), pathLength !== undefined && derInteger(pathLength)]);
     extensions.push(extension('2.5.29.19', derSequence(...fields), true));
   }
   if (keyUsage) {

@@ -26,8 +26,8 @@ export interface EtcdMember {
 const timeToAnswer = 30_000;
 const timeToStop = 5000;
 /**
- * The heap of a member in a test is so small that Go would collect its garbage all the time (https://go.dev/doc/gc-guide). Benchmarks set
- * the default, which real members have.
+ * The heap of a member in a test is so small that Go would collect its garbage all the time
+ * (https://go.dev/doc/gc-guide). Benchmarks set the default, which real members have.
  */
 const environment = { GOGC: process.env.GOGC ?? '400' };
 
@@ -111,8 +111,8 @@ export class Member implements EtcdMember {
 }
 
 /**
- * The signal is sent at once, but taken only when a thread of the process gets its turn: on a busy machine the others go
- * on answering meanwhile.
+ * The signal is sent at once, but taken only when a thread of the process gets its turn: on a busy machine the others
+ * go on answering meanwhile.
  */
 function waitUntilStopped(pid: number): void {
   const tasks = `/proc/${pid}/task`;

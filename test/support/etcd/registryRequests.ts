@@ -1,4 +1,7 @@
-/** Sends requests to an etcd in the way of a Kubernetes API server (k8s.io/apiserver, storage/etcd3/store.go and compact.go). */
+/**
+ * Sends requests to an etcd in the way of a Kubernetes API server (k8s.io/apiserver, storage/etcd3/store.go and
+ * compact.go).
+ */
 import type { SeededRandom } from '../seededRandom';
 import { postJson } from './randomRequests';
 

@@ -16,8 +16,8 @@ interface Release {
 }
 
 /**
- * By version and platform. The digests are those of the file SHA256SUMS that each release has beside its archives, as quoted
- * by kubernetes-sigs/kubespray (roles/kubespray_defaults/vars/main/checksums.yml, commit 005bdce7) for Linux, by
+ * By version and platform. The digests are those of the file SHA256SUMS that each release has beside its archives, as
+ * quoted by kubernetes-sigs/kubespray (roles/kubespray_defaults/vars/main/checksums.yml, commit 005bdce7) for Linux, by
  * lodia-io/lodia (internal/versions/versions.go) for macOS, and by cybertec-postgresql/patroni-windows-packaging
  * (globals.ps1) for Windows.
  */

@@ -1,4 +1,7 @@
-/** Real members that run as if systemd had started them, so that a test can run the commands of a diagnosis as they are printed. */
+/**
+ * Real members that run as if systemd had started them, so that a test can run the commands of a diagnosis as they are
+ * printed.
+ */
 
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -18,7 +21,10 @@ export interface ServiceNode {
   readonly peerUrl: string;
   /** Writes its unit, with some flags added or replaced. */
   configure(flags: Readonly<Record<string, string>>): Promise<void>;
-  /** Runs commands with bash, which continues after a failure, as for a user. They have `systemctl`, and an `etcdctl` for this member. */
+  /**
+   * Runs commands with bash, which continues after a failure, as for a user. They have `systemctl`, and an `etcdctl`
+   * for this member.
+   */
   shell(commands: string): Promise<string>;
   untilLogged(pattern: RegExp): Promise<void>;
 }
@@ -64,7 +70,9 @@ export async function startServiceNodes(
       .map(number => `m${number}=${urls[number + 2]}`)
       .join();
   const nodeOf = (number: number): ServiceNode => {
-    const [name, clientUrl = '', peerUrl = ''] = [`m${number}`, urls[number - 1], urls[number + 2]];
+    const name = `m${number}`;
+    const clientUrl = urls[number - 1] ?? '';
+    const peerUrl = urls[number + 2] ?? '';
     const own = join(folder, name);
     const usual = {
       name,

@@ -228,12 +228,17 @@ function memberOf(
   return new Member(binaries.etcd, [...args, ...(options.arguments ?? [])], client, layout);
 }
 
-/** A cluster is healthy before its leader has decided on its version. Until then, a member that joins ends with "incompatible". */
+/**
+ * A cluster is healthy before its leader has decided on its version. Until then, a member that joins ends with
+ * "incompatible".
+ */
 function untilVersionIsDecided(member: Layout): Promise<void> {
   return untilPeerSays(member, 'version', text => !text.includes('not_decided'));
 }
 
-/** A learner serves metrics before it has published its name and its address. Until then, it is listed as not started. */
+/**
+ * A learner serves metrics before it has published its name and its address. Until then, it is listed as not started.
+ */
 function untilListed(member: Layout, { name }: Layout): Promise<void> {
   return untilPeerSays(member, 'members', text => text.includes(`"name":"${name}"`));
 }

@@ -52,7 +52,9 @@ export async function buildKine(series: KineSeries): Promise<string> {
   return join(folder, 'kine');
 }
 
-/** The keys of a real cluster, and the one in which k3s keeps its certificates. kine writes `/registry/health` itself. */
+/**
+ * The keys of a real cluster, and the one in which k3s keeps its certificates. kine writes `/registry/health` itself.
+ */
 export function k3sKeys(): readonly StoredKey[] {
   const bootstrap = { key: bytesFromText('/bootstrap/0123456789ab'), value: bytesFromText('encrypted') };
   return [bootstrap, ...storedKeys()];
@@ -72,7 +74,10 @@ export async function startKine(program: string) {
     await server.kill();
     await rm(directory, { recursive: true, force: true });
   };
-  /** Writes or deletes a key with the transactions of the API server, the only ones that kine accepts. Returns the revision. */
+  /**
+   * Writes or deletes a key with the transactions of the API server, the only ones that kine accepts. Returns the
+   * revision.
+   */
   const write = async (key: Uint8Array, value?: Uint8Array, isNew = false): Promise<bigint> => {
     const [before] = isNew ? [] : (await cluster.call(rangeMethod, { key }, settings)).keyValues;
     const request: TransactionRequest = {

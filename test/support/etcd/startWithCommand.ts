@@ -2,8 +2,8 @@ import { freePorts } from './freePorts';
 import { type GuardedProcess, startGuarded } from './guardedProcess';
 
 /**
- * Starts a new member with the command that etcdscope shows. Changed are only the paths, as users are told to, and the client port,
- * because all members run on this machine.
+ * Starts a new member with the command that etcdscope shows. Changed are only the paths, as users are told to, and the
+ * client port, because all members run on this machine.
  */
 export async function startWithCommand(
   command: string,

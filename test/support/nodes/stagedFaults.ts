@@ -12,8 +12,8 @@ export const corruptDatabase = whileDown(
   'dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc',
 );
 /**
- * A member maps its database into memory, so it serves the changed value at once. The later writes fill its page, which would otherwise
- * move with each commit.
+ * A member maps its database into memory, so it serves the changed value at once. The later writes fill its page, which
+ * would otherwise move with each commit.
  */
 export const changeValue = `${etcdctl} put /changed MARKED-VALUE; for count in $(seq 9); do ${etcdctl} put /later $(printf %05000d 0); done; sleep 1
   for offset in $(grep -boa MARKED-VALUE /var/lib/etcd/member/snap/db | cut -d: -f1); do
@@ -36,8 +36,8 @@ export const foundEmptyCluster = whileDown(
 );
 
 /**
- * For cp1: it loses its data while it is a follower. A leader that loses it is no fault to find: its successor does not know what it had, and
- * sends it everything (etcd 3.6.17).
+ * For cp1: it loses its data while it is a follower. A leader that loses it is no fault to find: its successor does not
+ * know what it had, and sends it everything (etcd 3.6.17).
  */
 export const emptyAsFollower = `while ${etcdctl} endpoint status | grep -qw true; do
   ${etcdctl} move-leader $(${etcdctl} member list | grep -w cp3 | cut -d, -f1) || sleep 1; done
@@ -53,7 +53,10 @@ export const expireCertificates = whileDown(
   `cd ${pki}; ${expire('etcd/ca', etcdCertificates)}; ${expire('ca', 'apiserver')}`,
 );
 
-/** Replaces Kubernetes with a unit of etcd 3.5 that has its own user. cp1 has flags, cp2 variables, and cp3 a configuration file. */
+/**
+ * Replaces Kubernetes with a unit of etcd 3.5 that has its own user. cp1 has flags, cp2 variables, and cp3 a
+ * configuration file.
+ */
 export const moveToSystemd = String.raw`
 systemctl disable --now kubelet; pkill -9 'etcd|kube-' || true; rm -r /etc/kubernetes /var/lib/etcd /var/log/pods
 useradd -r etcd; install -d -o etcd /srv/etcd; install -Dt /opt/etcd /share/etcd /share/etcd?tl

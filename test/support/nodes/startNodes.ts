@@ -44,7 +44,8 @@ export async function buildNodes(): Promise<string> {
       { cause },
     );
   });
-  const [kubernetes, { etcd, version }] = [await findNodePrograms(), await findEtcd('3.6')];
+  const kubernetes = await findNodePrograms();
+  const { etcd, version } = await findEtcd('3.6');
   // The certificates on the disks expire, so the month is a part of the name.
   const parts = [await readFile(script), basename(kubernetes), version, new Date().toISOString().slice(0, 7)];
   const digest = createHash('sha256').update(parts.join()).digest('hex').slice(0, 12);
@@ -104,7 +105,8 @@ async function fillShare(share: string): Promise<void> {
     !/^\/(?:tests|release|command-line)\b|\.(?:vsix|map)$/.test(path.slice(dist.length));
   await cp(dist, join(share, 'dist'), { recursive: true, filter: isBundled });
   await cp(join(repositoryRoot, 'proto'), join(share, 'proto'), { recursive: true });
-  const [{ etcd }, { etcdctl, etcdutl = '' }] = [await findEtcd('3.5'), await findEtcd('3.6')];
+  const { etcd } = await findEtcd('3.5');
+  const { etcdctl, etcdutl = '' } = await findEtcd('3.6');
   for (const [name, path] of Object.entries({ node: process.execPath, etcd, etcdctl, etcdutl })) {
     await cp(path, join(share, name), { dereference: true });
   }

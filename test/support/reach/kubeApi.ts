@@ -1,6 +1,6 @@
 /**
- * As much of Kubernetes as Debian's kubectl requires to get pods, logs and Secrets, and to forward ports. A real API server cannot forward
- * without a kubelet.
+ * As much of Kubernetes as Debian's kubectl requires to get pods, logs and Secrets, and to forward ports. A real API
+ * server cannot forward without a kubelet.
  */
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -85,7 +85,11 @@ export async function startKubeApi(): Promise<KubeApi> {
     } else if (name === undefined) {
       send(200, { kind: 'PodList', apiVersion: 'v1', items });
     } else {
-      items[0] ? send(200, items[0]) : refuse(404, 'NotFound');
+      if (items[0]) {
+        send(200, items[0]);
+      } else {
+        refuse(404, 'NotFound');
+      }
     }
   });
   server.on('upgrade', (request, socket) => {
@@ -140,11 +144,15 @@ export async function startKubeApi(): Promise<KubeApi> {
 }
 
 /**
- * Speaks SPDY/3.1 without reading its compressed headers. For each connection, kubectl opens a stream for errors, which it ends at once,
- * and one for the data.
+ * Speaks SPDY/3.1 without reading its compressed headers. For each connection, kubectl opens a stream for errors, which
+ * it ends at once, and one for the data.
  */
 function forwardStreams(client: Duplex, port: number): void {
-  const [synStream, synReply, reset, ping, finished] = [0x80030001, 0x80030002, 0x80030003, 0x80030006, 1];
+  const synStream = 0x80030001;
+  const synReply = 0x80030002;
+  const reset = 0x80030003;
+  const ping = 0x80030006;
+  const finished = 1;
   const streams = new Map<number, Socket>();
   const send = (first: number, flags: number, body: Buffer = Buffer.alloc(0)) => {
     const head = Buffer.alloc(8);
@@ -163,7 +171,8 @@ function forwardStreams(client: Duplex, port: number): void {
   client.on('data', bytes => {
     received = Buffer.concat([received, bytes]);
     while (received.length >= 8 && received.length >= 8 + received.readUIntBE(5, 3)) {
-      const [first, flags] = [received.readUInt32BE(0), received.readUInt8(4)];
+      const first = received.readUInt32BE(0);
+      const flags = received.readUInt8(4);
       const body = received.subarray(8, 8 + received.readUIntBE(5, 3));
       received = received.subarray(8 + body.length);
       if (first === synStream) {
@@ -177,7 +186,12 @@ function forwardStreams(client: Duplex, port: number): void {
       } else if (first < 2 ** 31 && body.length > 0) {
         (streams.get(first) ?? open(first)).write(body);
       } else if (first < 2 ** 31 && flags === finished) {
-        streams.get(first)?.end() ?? send(first, finished);
+        const stream = streams.get(first);
+        if (stream) {
+          stream.end();
+        } else {
+          send(first, finished);
+        }
       }
     }
   });

@@ -1,6 +1,6 @@
 /**
- * Nodes like those of k0s: each has its own network, processes and /var/lib, a real sshd, and a member that listens for clients on
- * 127.0.0.1:2379. The network of this machine is not touched.
+ * Nodes like those of k0s: each has its own network, processes and /var/lib, a real sshd, and a member that listens for
+ * clients on 127.0.0.1:2379. The network of this machine is not touched.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -34,8 +34,8 @@ const pki = '/var/lib/k0s/pki';
 const loopbackUrl = 'https://127.0.0.1:2379';
 
 /**
- * @param advertisesNode True for members that also listen on the address of their node and advertise that, as those of kubeadm do. Their
- * certificates are for the name `localhost`.
+ * @param advertisesNode True for members that also listen on the address of their node and advertise that, as those of
+ * kubeadm do. Their certificates are for the name `localhost`.
  * @throws {UnavailableError}
  */
 export async function startLoopbackNodes({ advertisesNode = false } = {}): Promise<LoopbackNodes> {

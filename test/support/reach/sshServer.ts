@@ -1,4 +1,6 @@
-/** Debian's sshd on loopback, as an ordinary user that only it knows, and Debian's ssh with a configuration of its own. */
+/**
+ * Debian's sshd on loopback, as an ordinary user that only it knows, and Debian's ssh with a configuration of its own.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,9 +19,9 @@ export const sshPassphrase = 'open sesame';
 
 export interface SshServer {
   /**
-   * With it, `ssh` knows these hosts: `node`; `behind`, through a jump host; `asking`, whose host key is new and whose key has a
-   * passphrase; `stranger`, whose key is refused; `changed`, whose host key is a different one; `closed`, where nothing listens;
-   * `bastion`, which only forwards.
+   * With it, `ssh` knows these hosts: `node`; `behind`, through a jump host; `asking`, whose host key is new and whose
+   * key has a passphrase; `stranger`, whose key is refused; `changed`, whose host key is a different one; `closed`,
+   * where nothing listens; `bastion`, which only forwards.
    */
   readonly environment: NodeJS.ProcessEnv;
   /** The home folder of the user. Programs in its `bin` come first in the user's PATH. */
@@ -165,7 +167,9 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): void {
   }
 }
 
-/** The options of `startEtcd` for members that advertise {@link hiddenHost}, and whose certificates have no other name. */
+/**
+ * The options of `startEtcd` for members that advertise {@link hiddenHost}, and whose certificates have no other name.
+ */
 export const behindSsh = {
   tls: 'mutual',
   serverCertificate: ({ wrongHostServer }: NonNullable<RunningEtcd['certificates']>) => wrongHostServer,
@@ -174,11 +178,9 @@ export const behindSsh = {
 
 /** Writes the client's certificates to a folder of the host, and returns them as `tls` of a connection. */
 export async function placeCertificates(folder: string, { certificates }: RunningEtcd) {
-  const [caFile, certificateFile, keyFile] = [
-    join(folder, 'ca.crt'),
-    join(folder, 'client.crt'),
-    join(folder, 'client.key'),
-  ];
+  const caFile = join(folder, 'ca.crt');
+  const certificateFile = join(folder, 'client.crt');
+  const keyFile = join(folder, 'client.key');
   await mkdir(folder, { recursive: true });
   await writeFile(caFile, certificates?.ca ?? '');
   await writeFile(certificateFile, certificates?.client.certificate ?? '');

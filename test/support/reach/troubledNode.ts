@@ -4,7 +4,10 @@ import { makeCertificates } from '../etcd';
 import { filesOfCase } from '../troubleCases';
 import type { SshServer } from './sshServer';
 
-/** Gives the host the files of a kubeadm node whose member was removed. Its certificate file and a log also have a private key. */
+/**
+ * Gives the host the files of a kubeadm node whose member was removed. Its certificate file and a log also have a
+ * private key.
+ */
 export async function placeTroubledNode({ root }: SshServer): Promise<void> {
   const files = await filesOfCase('case-32');
   const { server } = makeCertificates();

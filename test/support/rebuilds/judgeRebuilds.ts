@@ -42,7 +42,10 @@ async function loseDatabasePages(member: string, random: SeededRandom): Promise<
   }
 }
 
-/** Rebuilds a cluster ten times: with each kind of damage, without and with its backup. A real etcd starts from each certain result. */
+/**
+ * Rebuilds a cluster ten times: with each kind of damage, without and with its backup. A real etcd starts from each
+ * certain result.
+ */
 export async function judgeRebuilds(cluster: RecordedCluster): Promise<readonly JudgedRebuild[]> {
   const random = randomFor(cluster.seed);
   const results: JudgedRebuild[] = [];

@@ -18,7 +18,10 @@ export interface RecordedCluster {
   readonly directories: readonly string[];
   readonly backup: string;
   readonly state: ClusterState;
-  /** The states since the last acknowledged write. With several members, the next election decides whether later ones are committed. */
+  /**
+   * The states since the last acknowledged write. With several members, the next election decides whether later ones
+   * are committed.
+   */
   readonly alsoValid?: readonly ClusterState[];
 }
 
@@ -33,7 +36,10 @@ export function randomFor(seed: number): SeededRandom {
   return seededRandom(Math.imul(seed, 0x9e3779b1));
 }
 
-/** Runs a random workload on a real cluster, and ends it with SIGKILL. The seed decides the requests, but not when etcd commits them. */
+/**
+ * Runs a random workload on a real cluster, and ends it with SIGKILL. The seed decides the requests, but not when etcd
+ * commits them.
+ */
 export async function recordCluster(folder: string, seed: number, version: EtcdVersion): Promise<RecordedCluster> {
   await mkdir(folder, { recursive: true });
   const random = randomFor(seed);

@@ -114,7 +114,8 @@ export class RefusedWorkload {
 
   private async changeUsers(): Promise<void> {
     const { random } = this;
-    const [user, role] = [random.pick(users), random.pick(roles)];
+    const user = random.pick(users);
+    const role = random.pick(roles);
     const perm = { permType: random.pick(['READ', 'WRITE', 'READWRITE']), ...rangeOf(random.pick(directories)) };
     const [path, body] = random.pick<readonly [string, object]>([
       ['role/grant', { name: role, perm }],

@@ -1,6 +1,6 @@
 /**
- * Settings for a window without a welcome, a trust prompt, updates and telemetry, and with dialogs drawn by the workbench, so that a
- * journey can press their buttons.
+ * Settings for a window without a welcome, a trust prompt, updates and telemetry, and with dialogs drawn by the
+ * workbench, so that a journey can press their buttons.
  */
 export const calmSettings: Readonly<Record<string, unknown>> = {
   'security.workspace.trust.enabled': false,

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../repositoryRoot';
 
 /**
- * Puts an extension, by default the checkout, into a folder for extensions as if it were installed, so that the window does
- * not call itself a development host. VS Code takes up such folders when it first starts with them.
+ * Puts an extension, by default the checkout, into a folder for extensions as if it were installed, so that the window
+ * does not call itself a development host. VS Code takes up such folders when it first starts with them.
  */
 export async function linkExtension(extensionsDirectory: string, extension = repositoryRoot): Promise<void> {
   const { publisher, name, version } = JSON.parse(await readFile(join(extension, 'package.json'), 'utf8'));

@@ -19,8 +19,8 @@ const releases = {
 
 /**
  * Modules that npm would compile on installation and for which no binary is published: the log files of the extension
- * host, and the timer that ends it when its server is gone, under its newer and its older name. Without them the server runs
- * all the same.
+ * host, and the timer that ends it when its server is gone, under its newer and its older name. Without them the server
+ * runs all the same.
  */
 const compiledModules = ['@vscode/spdlog', '@vscode/native-watchdog', 'native-watchdog'];
 
@@ -85,7 +85,10 @@ async function install({ codeServer, node: nodeVersion }: Release, root: string)
   await compile(directory, node);
 }
 
-/** Best effort: it takes Python and a C++ compiler, which a machine may lack. What failed is noted beside the installation. */
+/**
+ * Best effort: it takes Python and a C++ compiler, which a machine may lack. What failed is noted beside the
+ * installation.
+ */
 async function compile(directory: string, node: string): Promise<void> {
   const binaries = dirname(node);
   const environment = {

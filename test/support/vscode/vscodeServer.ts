@@ -3,17 +3,19 @@ import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
+import { presentItems } from '../../../src/core/base/collections';
 import { endWithThisProcess, stopProcess } from '../processes';
 import { calmSettings } from './calmSettings';
 import { installVscodeServer } from './vscodeInstallation';
 
 const startTimeoutMilliseconds = 60_000;
 /**
- * Without a graphics card, every frame of an animation takes processor time. The lens of blame moves a text some time after it opens,
- * when a journey can be about to click it: only the tests of blame turn that on.
+ * Without a graphics card, every frame of an animation takes processor time. The lens of blame moves a text some time
+ * after it opens, when a journey can be about to click it: only the tests of blame turn that on.
  */
 const stillSettings = {
-  // An editor or a page that opens late takes the focus, which would close the palette or a question before a test has answered it.
+  // An editor or a page that opens late takes the focus, which would close the palette or a question before a test has
+  // answered it.
   'workbench.quickOpen.closeOnFocusLost': false,
   'workbench.reduceMotion': 'on',
   'editor.cursorBlinking': 'solid',
@@ -21,8 +23,8 @@ const stillSettings = {
   'editor.minimap.enabled': false,
 };
 /**
- * Built-in extensions for programmers, which never meet a key or a panel. Each window would read their manifests, half a megabyte, send them
- * between its processes several times, and activate some of them.
+ * Built-in extensions for programmers, which never meet a key or a panel. Each window would read their manifests, half
+ * a megabyte, send them between its processes several times, and activate some of them.
  */
 const unusedExtensions =
   /^(ms-vscode\..*|debug-.*|git|github|(css|php|typescript)-language-features|emmet|extension-editing|grunt|gulp|jake|merge-conflict|microsoft-authentication|npm|terminal-suggest|tunnel-forwarding)$/;
@@ -74,19 +76,19 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
   await mkdir(options.extensionsDirectory, { recursive: true });
   const child = spawn(
     node,
-    [
+    presentItems([
       join(directory, 'out/server-main.js'),
       '--host=127.0.0.1',
       `--port=${options.port ?? 0}`,
       '--without-connection-token',
       '--accept-server-license-terms',
-      ...(options.isRestricted ? [] : ['--disable-workspace-trust']),
+      !options.isRestricted && '--disable-workspace-trust',
       '--telemetry-level=off',
       `--server-data-dir=${options.serverDataDirectory}`,
       `--extensions-dir=${options.extensionsDirectory}`,
-      ...(options.folder ? [`--default-folder=${options.folder}`] : []),
+      options.folder ? `--default-folder=${options.folder}` : undefined,
       ...(options.automation ? await automationArguments(directory, options) : []),
-    ],
+    ]),
     // Without a gallery the server asks nothing outside this machine.
     { env: { ...(options.environment ?? process.env), EXTENSIONS_GALLERY: '{}' }, stdio: ['ignore', 'pipe', 'pipe'] },
   );

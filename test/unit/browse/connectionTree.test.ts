@@ -45,7 +45,9 @@ describe('ConnectionTree', () => {
     const reader = new MemoryReader(['a/1', 'a/2', 'b/1', 'b/2', 'c/1', 'c/2']);
     // Room for the first level's three rows and one, and for two levels of two rows and one.
     const tree = treeOver(reader, 10);
-    const [a, b, c] = [await directory(tree, 'a'), await directory(tree, 'b'), await directory(tree, 'c')];
+    const a = await directory(tree, 'a');
+    const b = await directory(tree, 'b');
+    const c = await directory(tree, 'c');
     await tree.level(a);
     await tree.level(b);
     await tree.level(a);

@@ -1,4 +1,7 @@
-/** What reading the details of rows costs, on keys that nothing watches. Changes of a cluster: test/integration/browse/liveTree.test.ts. */
+/**
+ * What reading the details of rows costs, on keys that nothing watches. Changes of a cluster:
+ * test/integration/browse/liveTree.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';

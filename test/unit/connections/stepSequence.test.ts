@@ -62,7 +62,9 @@ describe('runSteps', () => {
       { value: { secure: false } },
       { value: { name: 'done' } },
     ]);
-    const [endpoints, certificates, name] = [step('endpoints'), step('certificates'), step('name')];
+    const endpoints = step('endpoints');
+    const certificates = step('certificates');
+    const name = step('name');
     const result = await runSteps<State>({ name: '' }, ({ secure }) =>
       secure ? [endpoints, certificates, name] : [endpoints, name],
     );

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
+import { presentItems } from '../../../src/core/base/collections';
 import { LogReader } from '../../../src/core/diagnosis/logs/logReader';
 import { diagnoseTexts, filesOfCase, printDiagnosis } from '../../support/troubleCases';
 import { skipOnWindows } from '../../support/windows';
@@ -108,7 +109,7 @@ describe('the diagnosis of hostile logs', () => {
     const reader = new LogReader('log');
     for (let number = 0; number < 20_000; number++) {
       const peer = number.toString(16);
-      const lines = [
+      const lines = presentItems([
         line('warn', 'prober detected unhealthy status', {
           'remote-peer-id': peer,
           error: `dial tcp h${peer}:1: connection refused`,
@@ -118,9 +119,9 @@ describe('the diagnosis of hostile logs', () => {
           request: `key:"/${peer}/a"`,
           response: 'range_response_count:1 size:1',
         }),
-        ...(number % 100 === 0 ? [line('info', 'Running: ')] : []),
+        number % 100 === 0 && line('info', 'Running: '),
         `host-${peer} | ${line('info', 'ready to serve client requests')}`,
-      ];
+      ]);
       reader.add(Buffer.from(`${lines.join('\n')}\n`));
     }
     const { runs, isCut } = reader.finish();

@@ -169,7 +169,9 @@ describe('the diagnosis of recorded cases', () => {
     const missed: string[] = [];
     for (const [name, { causes, now }] of cases.filter(([, { suffices }]) => suffices)) {
       const found = await idsOf(await changed(name, log => log.trimEnd().split('\n').slice(-40).join('\n')), now);
-      missed.push(...(`${found}` === `${causes.toSorted()}` ? [] : [`${name}: ${found}`]));
+      if (`${found}` !== `${causes.toSorted()}`) {
+        missed.push(`${name}: ${found}`);
+      }
     }
     // Only the start of a member shows that it was restored, or forced to be alone.
     assert.deepEqual(missed, ['case-38: cluster-id-mismatch', 'case-53: raft-log-lost', 'case-55: member-removed']);

@@ -21,7 +21,8 @@ describe('a file with keys', () => {
   });
 
   it('is never written over another one, nor through a link', async () => {
-    const [old, link] = [join(directory, 'old'), join(directory, 'link')];
+    const old = join(directory, 'old');
+    const link = join(directory, 'link');
     await writeFile(old, 'keys in use');
     const hasLinks = process.platform !== 'win32';
     if (hasLinks) {

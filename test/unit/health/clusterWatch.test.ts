@@ -133,7 +133,8 @@ describe('watching a cluster', () => {
   it('adds to what an earlier watch saw', async () => {
     const memory = new ClusterMemory();
     for (const seconds of [0, 2]) {
-      const [answers, next] = [new Rounds(), () => 5];
+      const answers = new Rounds();
+      const next = () => 5;
       const another = new ClusterWatch({ collect: answers.collect, intervalMilliseconds: next, memory });
       another.start();
       await answers.answer(0, at(seconds, answering(1)));

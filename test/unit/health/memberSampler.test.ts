@@ -90,7 +90,8 @@ describe('the samples of a member', () => {
   });
 
   it('count no change twice where a reading stands for several samples', () => {
-    const [before, after] = [metricsAt(0, { leaderChanges: 1 }), metricsAt(6, { leaderChanges: 2, slowApplies: 0 })];
+    const before = metricsAt(0, { leaderChanges: 1 });
+    const after = metricsAt(6, { leaderChanges: 2, slowApplies: 0 });
     const sampler = new MemberSampler();
     const counts = [before, before, after, after, after].map(
       (value, index) => sampler.next(answering(1, { metrics: { value } }), takenAt + index * 2000).leaderChanges,
@@ -111,7 +112,8 @@ describe('the samples of a member', () => {
 
   it('count an election that happened while nobody looked', () => {
     const sampler = new MemberSampler();
-    const [before, after] = [metricsAt(0, { leaderChanges: 1 }), metricsAt(600, { leaderChanges: 3 })];
+    const before = metricsAt(0, { leaderChanges: 1 });
+    const after = metricsAt(600, { leaderChanges: 3 });
     sampler.next(answering(1, { metrics: { value: before } }), takenAt);
     assert.equal(sampler.next(answering(1, { metrics: { value: after } }), after.readAt).leaderChanges, 2);
   });

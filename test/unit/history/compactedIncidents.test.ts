@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { listFormats } from '../../../src/capabilities/answer';
 import { blameCapability, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
+import { presentItems } from '../../../src/core/base/collections';
 import { hasCode } from '../../../src/core/base/errors';
 import type { AuditEntry } from '../../../src/core/kubernetes/audit/auditLog';
 import { runToResult } from '../../support/runInTest';
@@ -141,10 +142,10 @@ describe('the cause of a recorded incident, after a compaction,', function () {
       assert.match(textOf(tainted), /First\n.*worker-2: spec\.taints changed.*\n *Likely cause/);
       const unlabeled = await readRecording('node-pools-late.db.gz', { namespace: 'pvc' }, context);
       assert.deepEqual(keysOf(unlabeled, 'likely'), []);
-      assert.deepEqual(keysOf(unlabeled, 'possible'), [
-        ...('findAuditLog' in context ? ['minions/worker-1'] : []),
-        'minions/worker-2',
-      ]);
+      assert.deepEqual(
+        keysOf(unlabeled, 'possible'),
+        presentItems(['findAuditLog' in context && 'minions/worker-1', 'minions/worker-2']),
+      );
       assert.doesNotMatch(textOf(unlabeled), /Trigger: .*env/);
     }
   });

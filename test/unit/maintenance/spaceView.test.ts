@@ -5,6 +5,7 @@ import {
   timeLeft,
 } from '../../../src/capabilities/maintenance/space/spaceAnalysis';
 import { type SpaceButton, spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
+import { presentItems } from '../../../src/core/base/collections';
 import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { about, type ReportButton } from '../../../src/report/buttons';
@@ -91,10 +92,8 @@ describe('the analysis of space in words', () => {
   it('marks the areas that have grown', async () => {
     const before = await earlier({ '/more/x': 10, '/more/y': 10, '/less/x': 500, '/less/y': 10 });
     const view = viewOf(await analysisOf({ '/more/x': 300, '/more/y': 10, '/less/x': 200, '/less/y': 10 }, { before }));
-    const grownIn = ({ name, hasGrown, parts = [] }: ReportArea<SpaceButton>): readonly string[] => [
-      ...(hasGrown ? [name] : []),
-      ...parts.flatMap(grownIn),
-    ];
+    const grownIn = ({ name, hasGrown, parts = [] }: ReportArea<SpaceButton>): readonly string[] =>
+      presentItems([hasGrown && name, ...parts.flatMap(grownIn)]);
     assert.match(grownIn(view.sections[0]?.treemap?.root ?? assert.fail()).join(), /^\/?more$/);
   });
 

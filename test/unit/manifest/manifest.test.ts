@@ -124,7 +124,8 @@ describe('manifest', () => {
       readonly configurations: readonly { readonly type: string; readonly outFiles: readonly string[] }[];
     };
     for (const { type, outFiles } of configurations) {
-      // The debugger searches these files only for source maps. The end of such a pattern is a regular expression but for `*.`.
+      // The debugger searches these files only for source maps. The end of such a pattern is a regular expression but
+      // for `*.`.
       const names = outFiles.map(pattern => new RegExp(`^${basename(pattern).replace('*.', '.*\\.')}$`));
       const runs = type === 'extensionHost' ? basename(manifest.main) : 'any.test.js';
       assert.ok(

@@ -26,7 +26,8 @@ function wire(): {
   readonly inject: (message: unknown) => void;
   sent: unknown[];
 } {
-  const [toHost, toPanel] = [new Emitter<unknown>(), new Emitter<unknown>()];
+  const toHost = new Emitter<unknown>();
+  const toPanel = new Emitter<unknown>();
   const sent: unknown[] = [];
   const port = (out: Emitter<unknown>, incoming: Emitter<unknown>): Port => ({
     post: message => {

@@ -25,7 +25,8 @@ const value = bytesFromText;
 
 describe('a comparison', () => {
   it('runs, and says at which revisions', async () => {
-    const [left, right] = [new MemoryReader(['a', 'b']), new MemoryReader(['b', 'c'])];
+    const left = new MemoryReader(['a', 'b']);
+    const right = new MemoryReader(['b', 'c']);
     const comparison = await comparing(left, right);
     assert.deepEqual(letters(comparison), ['deleted a', 'created c']);
     assert.deepEqual([comparison.progress?.leftRevision, comparison.progress?.rightRevision], [2n, 2n]);
@@ -39,7 +40,8 @@ describe('a comparison', () => {
   });
 
   it('does not list restored objects that are the same except for new uids', async () => {
-    const [left, right] = [new MemoryReader(), new MemoryReader()];
+    const left = new MemoryReader();
+    const right = new MemoryReader();
     const object = (digit: string, data: string) =>
       value(
         JSON.stringify({
@@ -59,7 +61,8 @@ describe('a comparison', () => {
   });
 
   it('names the connection that a failure is about', async () => {
-    const [left, right] = [new MemoryReader(['a']), new MemoryReader(['a'])];
+    const left = new MemoryReader(['a']);
+    const right = new MemoryReader(['a']);
     await assert.rejects(
       comparing(left, right, { left: { connectionId: 'left', revision: 99n } }),
       (error: EtcdscopeError) => error.code === 'revision.future' && error.facts.connectionId === 'left',
@@ -73,7 +76,8 @@ describe('a comparison', () => {
   });
 
   it('is exported as lines of keys, kinds and revisions, without any value', async () => {
-    const [left, right] = [new MemoryReader(), new MemoryReader()];
+    const left = new MemoryReader();
+    const right = new MemoryReader();
     left.put(['text', value('secret-left')], [Uint8Array.of(0xff), value('secret-binary')]);
     right.put(['text', value('secret-right')]);
     const comparison = await comparing(left, right);

@@ -31,7 +31,8 @@ describe('the report Deleted', () => {
   });
 
   it('lists a key once, with its latest value, and marks a larger group that has an older one', () => {
-    const [namespace, inside] = ['/registry/namespaces/a', '/registry/configmaps/a/b'];
+    const namespace = '/registry/namespaces/a';
+    const inside = '/registry/configmaps/a/b';
     assert.deepEqual(
       rowsOf(
         searchedSource('cluster'),

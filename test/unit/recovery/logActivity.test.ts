@@ -20,7 +20,9 @@ const end = start + 7 * 24 * 60 * minute;
 class History {
   private readonly writer = new LogWriter();
 
-  /** @param entries The number of entries that are missing before the log; 0 for one that begins with an empty cluster. */
+  /**
+   * @param entries The number of entries that are missing before the log; 0 for one that begins with an empty cluster.
+   */
   constructor(private entries = 0) {}
 
   put(key: string, value = 'x'): this {
@@ -101,7 +103,8 @@ describe('the deletions in a log', () => {
   });
 
   it('goes back to the deletion of a namespace, not to an earlier one in it', async () => {
-    const [pod, namespace] = ['/registry/pods/shop/old', '/registry/namespaces/shop'];
+    const pod = '/registry/pods/shop/old';
+    const namespace = '/registry/namespaces/shop';
     const history = new History().put(namespace).put(pod).delete(pod).put('/registry/namespaces/blog');
     const { timeline } = await viewOf(history.put(namespace).delete(namespace));
     const requests = [{ key: bytesFromText(namespace), revision: 6n, removedAt: 7n, time: start }];

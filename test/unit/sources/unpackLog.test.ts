@@ -158,7 +158,8 @@ describe('archives of a write-ahead log', () => {
     const name = `member/wal/${segment}`;
     const longHeader = await archive({ name, pax: { comment: 'x'.repeat(8 * 1024) } });
     await rejectsWith(unpacked(longHeader), 'snapshot.notUnpacked', { reason: 'longHeader' });
-    const [header, end] = [(await archive({ name, type: 'directory' })).subarray(0, 512), Buffer.alloc(1024)];
+    const header = (await archive({ name, type: 'directory' })).subarray(0, 512);
+    const end = Buffer.alloc(1024);
     const folders = new Array<Buffer>(maxHeaders).fill(header);
     await rejectsWith(unpacked(gzipSync(Buffer.concat([...folders, end]))), 'snapshot.notUnpacked', {
       reason: 'tooManyFiles',
@@ -167,7 +168,8 @@ describe('archives of a write-ahead log', () => {
   });
 
   it('are refused if they are truncated between two files, which tar-stream accepts', async () => {
-    const [first, second] = [`wal/${segment}`, `wal/1${segment.slice(1)}`];
+    const first = `wal/${segment}`;
+    const second = `wal/1${segment.slice(1)}`;
     const whole = await archive({ name: first }, { name: second });
     const truncated = whole.subarray(0, whole.indexOf(second));
     assert.deepEqual(await listWithPackage(truncated), [first]);

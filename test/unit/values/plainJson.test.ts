@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { encodeDocument, mergeDocument } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { presentItems } from '../../../src/core/base/collections';
 import { decodeValue } from '../../../src/core/kubernetes';
 import { formatJson } from '../../../src/core/kubernetes/plainJson/formatJson';
 import { mergeJson } from '../../../src/core/kubernetes/plainJson/mergeJson';
@@ -106,7 +107,11 @@ function edit(random: SeededRandom, tree: Tree | undefined): Tree {
   }
   if (Array.isArray(tree)) {
     const index = random.below(tree.length + 1);
-    return tree.toSpliced(index, random.below(2), ...(random.below(4) === 0 ? [] : [edit(random, tree[index])]));
+    return tree.toSpliced(
+      index,
+      random.below(2),
+      ...presentItems([random.below(4) !== 0 && edit(random, tree[index])]),
+    );
   }
   return randomTree(random, 2);
 }
@@ -161,7 +166,10 @@ function expectMerge(
   return merged;
 }
 
-/** Returns the fields and elements of a text as they are written, without their order: the judge does not say where a new field goes. */
+/**
+ * Returns the fields and elements of a text as they are written, without their order: the judge does not say where a
+ * new field goes.
+ */
 function sortLines(text: string): readonly string[] {
   return (formatJson(text) ?? '')
     .split('\n')

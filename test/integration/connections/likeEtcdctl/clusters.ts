@@ -37,7 +37,10 @@ export async function startCompared(options: StartEtcdOptions = {}): Promise<Com
   return { etcd, port: Number(port), url, address, folder, stop };
 }
 
-/** Splits a command line at spaces. A word such as `ETCDCTL_USER=root` is a variable, as it is before a command in a shell. */
+/**
+ * Splits a command line at spaces. A word such as `ETCDCTL_USER=root` is a variable, as it is before a command in a
+ * shell.
+ */
 export function parseSetup(line: string): { readonly args: string[]; readonly variables: Record<string, string> } {
   const args: string[] = [];
   const variables: Record<string, string> = {};

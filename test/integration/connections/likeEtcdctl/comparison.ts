@@ -32,12 +32,16 @@ export const lenient: Expectation = { result: 'lenient' };
 export const fails = (reason: RegExp): Expectation => ({ result: 'fails', reason });
 export const refused = (reason: RegExp): Expectation => ({ result: 'refused', reason });
 
-/** In milliseconds. etcdctl retries a failed connection until its deadline, so a run that is expected to fail is ended early. */
+/**
+ * In milliseconds. etcdctl retries a failed connection until its deadline, so a run that is expected to fail is ended
+ * early.
+ */
 const timeToFail = 1500;
 const timeToConnect = 30_000;
 
 /**
- * Runs both programs. `ETCDSCOPE_COMPARED` names a different build of the command line, such as that of an earlier release.
+ * Runs both programs. `ETCDSCOPE_COMPARED` names a different build of the command line, such as that of an earlier
+ * release.
  * @throws {AssertionError} if etcdctl or we do not behave as expected.
  */
 export async function compareWithEtcdctl(binaries: EtcdBinaries, setup: Setup, expected: Expectation): Promise<void> {

@@ -42,8 +42,8 @@ const variations: readonly Partial<CertificateShape>[] = [
 ];
 
 /**
- * Returns a chain of up to four levels with a few variations. Some CAs have a twin with the same name, and with the same key or a different
- * one, as after a renewal or in a forgery.
+ * Returns a chain of up to four levels with a few variations. Some CAs have a twin with the same name, and with the
+ * same key or a different one, as after a renewal or in a forgery.
  */
 export function makeRandomChain(random: SeededRandom): ServerChain {
   const isOneIn = (count: number) => random.below(count) === 0;

@@ -1,4 +1,7 @@
-/** Chains that a server can present, by the rules of Go's verification (golang/go, src/crypto/x509/verify.go and parser.go). */
+/**
+ * Chains that a server can present, by the rules of Go's verification (golang/go, src/crypto/x509/verify.go and
+ * parser.go).
+ */
 
 import { contextTag, der, derSequence } from '../../../support/etcd/derWriter';
 import {

@@ -1,6 +1,6 @@
 /**
- * The setups follow the source of etcdctl (etcd-io/etcd): etcdctl/ctlv3/ctl.go has the flags, ctlv3/command/global.go their meaning,
- * pkg/flags/flag.go the variables, and client/v3/internal/endpoint/endpoint.go the forms of an endpoint.
+ * The setups follow the source of etcdctl (etcd-io/etcd): etcdctl/ctlv3/ctl.go has the flags, ctlv3/command/global.go
+ * their meaning, pkg/flags/flag.go the variables, and client/v3/internal/endpoint/endpoint.go the forms of an endpoint.
  */
 
 import { symlink } from 'node:fs/promises';

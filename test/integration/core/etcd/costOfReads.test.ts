@@ -51,7 +51,8 @@ describe('what reads cost a cluster and a link', function () {
   }
 
   async function measure<Result>(work: () => Promise<Result>) {
-    const [before, sent] = [await readCounters(), link.answeredBytes];
+    const before = await readCounters();
+    const sent = link.answeredBytes;
     const result = await work();
     const { reads, allocated } = await readCounters();
     return {
@@ -129,7 +130,8 @@ describe('what reads cost a cluster and a link', function () {
   });
 
   it('a long replay is announced, costs a part of one watch, and has each event once and in order @slow @newEtcd', async () => {
-    const [writers, each] = [42, 500];
+    const writers = 42;
+    const each = 500;
     const startRevision = (await store.put(bytesFromText('/start'), emptyBytes)).revision + 1n;
     const write = async (_: unknown, writer: number) => {
       for (let count = 0; count < each; count++) {

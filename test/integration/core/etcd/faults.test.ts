@@ -45,7 +45,8 @@ describe('a member that fails', function () {
   });
 
   it('gone during a read: the read tries again, and reports what it found', async () => {
-    // A killed process closes its sockets one by one, so the second try can still reach its port. The proxy closes all at once.
+    // A killed process closes its sockets one by one, so the second try can still reach its port. The proxy closes all
+    // at once.
     const proxy = await startTcpProxy(memberOf(etcd).port);
     const endpoint = `http://127.0.0.1:${proxy.port}`;
     const store = await open({ endpoints: [endpoint] });

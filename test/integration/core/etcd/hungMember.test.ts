@@ -51,7 +51,8 @@ describe('a cluster of three with a member that hangs', function () {
       const hung = hangsLeader ? leader : (leader + 1) % 3;
       const fromHungOn = [...etcd.endpoints.slice(hung), ...etcd.endpoints.slice(0, hung)];
       const endpoints = isInUse ? fromHungOn : fromHungOn.toReversed();
-      const [reader, writer] = [await open(endpoints), await open(endpoints)];
+      const reader = await open(endpoints);
+      const writer = await open(endpoints);
       await writer.put(key, bytesFromText('before'));
       await reader.get(key);
       await sleep(idle);

@@ -1,4 +1,7 @@
-/** Learners, and members that are down, among the endpoints of a connection: everything that a voting member can answer works. */
+/**
+ * Learners, and members that are down, among the endpoints of a connection: everything that a voting member can answer
+ * works.
+ */
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../../src/core/etcd';

@@ -25,7 +25,8 @@ describe('leases and locks @newEtcd', function () {
   });
 
   it('are granted, listed with their keys, and revoked together with them', async () => {
-    const [short, long] = [await store.leases.grant(100), await store.leases.grant(1000)];
+    const short = await store.leases.grant(100);
+    const long = await store.leases.grant(1000);
     const keys = ['/leases/a', '/leases/b', '/leases/c', '/leases/d', '/leases/e', '/leases/f'].map(bytesFromText);
     for (const key of keys) {
       await store.put(key, key, { expectedModRevision: 0n, lease: short });
@@ -47,7 +48,8 @@ describe('leases and locks @newEtcd', function () {
 
   it('are those of the keys that a comparison finds deleted or created', async () => {
     const lease = await store.leases.grant(1000);
-    const [key, gone] = [bytesFromText('/compared/new'), bytesFromText('/compared/address')];
+    const key = bytesFromText('/compared/new');
+    const gone = bytesFromText('/compared/address');
     const { revision: leftRevision } = await store.put(gone, gone, { expectedModRevision: 0n, lease });
     await store.put(bytesFromText('/compared/setting'), gone);
     await store.put(key, key, { expectedModRevision: 0n, lease });

@@ -87,7 +87,8 @@ describe('a cluster that was restored or replaced', function () {
     });
   }
 
-  // The revision is the same after each restore, and the raft log no shorter: only the keys show that something changed.
+  // The revision is the same after each restore, and the raft log no shorter: only the keys show that something
+  // changed.
   describe('from the same backup as before', () => {
     const prefix = bytes('/prefix/');
     const later = ['/later/1', '/later/2', '/later/3'];

@@ -43,7 +43,9 @@ function certificatesOf(etcd: RunningEtcd): TestCertificates {
 }
 
 withServer('TLS to an address', { tls: 'server' }, running => {
-  /** Runs a test against a proxy in front of etcd, whose certificate after the first connection can be a different one. */
+  /**
+   * Runs a test against a proxy in front of etcd, whose certificate after the first connection can be a different one.
+   */
   const throughProxy = async (
     later: 'server' | 'wrongHostServer',
     test: (options: EtcdOptions, names: unknown[]) => Promise<void>,
@@ -51,7 +53,8 @@ withServer('TLS to an address', { tls: 'server' }, running => {
     const certificates = certificatesOf(running());
     const { ca } = certificates;
     const pair = (name: typeof later) => ({ cert: certificates[name].certificate, key: certificates[name].key });
-    const [names, ALPNProtocols] = [[] as unknown[], ['h2']];
+    const names = [] as unknown[];
+    const ALPNProtocols = ['h2'];
     const proxy = createServer({ ...pair('server'), ALPNProtocols }, socket => {
       names.push(socket.servername);
       const port = Number(new URL(running().endpoints[0] ?? '').port);

@@ -123,7 +123,8 @@ export async function compareStart(
   const truth = new Set(expected);
   const revision = log.report.firstRevision;
   const { keyValues } = await log.range({ ...everything, revision, keysOnly: true });
-  let [found, missing] = [0, 0];
+  let found = 0;
+  let missing = 0;
   for (const { key } of keyValues) {
     try {
       const {

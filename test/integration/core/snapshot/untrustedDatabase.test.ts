@@ -93,7 +93,9 @@ describe('a write-ahead log with a database that does not fit', function () {
         const { count } = await store.range({ ...prefixRange(bytesFromText('/registry/events/')), countOnly: true });
         return count === 0;
       });
-      const [key, event, value] = [bytesFromText('/key'), bytesFromText('/event'), bytesFromText('value')];
+      const key = bytesFromText('/key');
+      const event = bytesFromText('/event');
+      const value = bytesFromText('value');
       const lease = await store.leases.grant(600);
       let revision = 0n;
       const write = async (text: string) => {

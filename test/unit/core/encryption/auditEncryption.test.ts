@@ -103,7 +103,8 @@ describe('the audit of encryption at rest', () => {
         configuration: realConfiguration,
         verify: 'all',
       });
-      // identity is first: nothing is under an old key, but all that is encrypted becomes plaintext with its next write.
+      // identity is first: nothing is under an old key, but all that is encrypted becomes plaintext with its next
+      // write.
       assert.equal(report.stale, 0);
       assert.equal(report.unreadable, 0);
       assert.deepEqual(
@@ -265,7 +266,8 @@ describe('the audit of encryption at rest', () => {
       values[key] = encryptAtRest(bytesFromText(key), plain, right).value;
     }
     const report = await auditEncryption(readerOf(values), { configuration: wrong });
-    // About 2 of 600 have a valid AES-CBC padding by chance. They are recognized because they begin like no stored object.
+    // About 2 of 600 have a valid AES-CBC padding by chance. They are recognized because they begin like no stored
+    // object.
     assert.deepEqual(
       findings(report, 'unreadableObjects').map(({ facts, count }) => [facts?.reason, count]),
       [

@@ -74,7 +74,8 @@ describe('decrypting at rest', () => {
           continue;
         }
         const { plaintext: opened, authenticated } = outcome as DecryptedValue;
-        // Blocks of AES-CBC may be cut off unnoticed, once in 256 times; the end of an EncryptedObject may be an annotation.
+        // Blocks of AES-CBC may be cut off unnoticed, once in 256 times; the end of an EncryptedObject may be an
+        // annotation.
         assert.ok(!authenticated || equalBytes(opened, plaintext), `${name} cut to ${length}`);
         assert.ok(length > start, `${name} cut to ${length}`);
       }
@@ -253,7 +254,8 @@ describe('encrypting at rest', () => {
         assert.deepEqual(Buffer.from(opened.plaintext), Buffer.from(some));
         assert.deepEqual([opened.keyName, opened.isStale], [encrypted.keyName, false]);
       }
-      const [one, two] = [encryptAtRest(etcdKey, plaintext, under), encryptAtRest(etcdKey, plaintext, under)];
+      const one = encryptAtRest(etcdKey, plaintext, under);
+      const two = encryptAtRest(etcdKey, plaintext, under);
       assert.notDeepEqual(one.value, two.value);
     }
   });

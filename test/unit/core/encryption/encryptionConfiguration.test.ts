@@ -315,7 +315,8 @@ resources:
 
 describe('a new EncryptionConfiguration', () => {
   it('encrypts Secrets under a fresh key, and still reads what is in clear', () => {
-    const [one, two] = [createEncryptionConfiguration(), createEncryptionConfiguration()];
+    const one = createEncryptionConfiguration();
+    const two = createEncryptionConfiguration();
     assert.notEqual(one.text, two.text);
     const { entries } = parseEncryptionConfiguration(one.text);
     assert.deepEqual(entries[0]?.resources, ['secrets']);

@@ -193,7 +193,8 @@ describe('the envelope of an encrypted value', () => {
   });
 
   it('passes over what a newer server may add, and takes the last of what comes twice', () => {
-    const [first, second] = [secondKms({ keyId: 'one' }), secondKms({ keyId: 'two', dekSourceType: 1 })];
+    const first = secondKms({ keyId: 'one' });
+    const second = secondKms({ keyId: 'two', dekSourceType: 1 });
     const prefix = bytesFromText('k8s:enc:kms:v2:new:');
     const added = Uint8Array.of(0x58, 0x05, 0x62, 0x02, 7, 7, 0x6d, 1, 2, 3, 4, 0x71, 1, 2, 3, 4, 5, 6, 7, 8, 0x08, 1);
     const envelope = parsed(concatBytes(first, second.subarray(prefix.length), added));

@@ -34,7 +34,10 @@ interface TruthObject {
   readonly metadata: { readonly name: string; readonly namespace: string };
 }
 
-/** Without what is not stored: the version of an object is its key's, and a custom resource may be stored as another version. */
+/**
+ * Without what is not stored: the version of an object is its key's, and a custom resource may be stored as another
+ * version.
+ */
 function comparable(object: unknown): JsonObject {
   assert.ok(isJsonObject(object as JsonObject));
   const { apiVersion: _apiVersion, metadata, ...rest } = JSON.parse(JSON.stringify(object)) as JsonObject;

@@ -1,4 +1,7 @@
-/** Mostly what the comparison with etcdctl cannot show: names that require DNS, and rules that depend on the release of Go that has built it. */
+/**
+ * Mostly what the comparison with etcdctl cannot show: names that require DNS, and rules that depend on the release of
+ * Go that has built it.
+ */
 
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';

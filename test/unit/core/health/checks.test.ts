@@ -162,12 +162,10 @@ describe('checks of the health report', () => {
         const all = checkOf({ ...versions(version), ...isOn }, 'versionKnownBad')?.measured?.advisories;
         return all?.filter(id => !without.includes(id));
       };
-      const [bypass, nested, puts, watches] = [
-        'CVE-2026-33413',
-        'CVE-2026-33343',
-        'GHSA-x35m-3gp4-4fh5',
-        'GHSA-xg4h-6gfc-h4m8',
-      ];
+      const bypass = 'CVE-2026-33413';
+      const nested = 'CVE-2026-33343';
+      const puts = 'GHSA-x35m-3gp4-4fh5';
+      const watches = 'GHSA-xg4h-6gfc-h4m8';
       assert.deepEqual(onlyWithUsers('3.6.8'), [nested, bypass, puts, watches]);
       assert.deepEqual(onlyWithUsers('3.6.10'), [puts, watches]);
       assert.deepEqual(onlyWithUsers('3.6.11'), [watches]);

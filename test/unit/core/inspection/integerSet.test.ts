@@ -3,7 +3,8 @@ import { IntegerSet } from '../../../../src/core/inspection/leftovers/integerSet
 
 describe('a set of integers', () => {
   it('answers as a Set does while it grows', () => {
-    const [set, plain] = [new IntegerSet(), new Set<number>()];
+    const set = new IntegerSet();
+    const plain = new Set<number>();
     for (let step = 0; step < 6000; step++) {
       const small = step % 4000;
       for (const integer of [small - 1, small * 2 ** 32, 2 ** 51 - small]) {

@@ -49,7 +49,8 @@ describe('scanning a snapshot file', () => {
   it('reads neighboring records together, and nothing for their sizes', async () => {
     const { mock: reads } = mock.method(fs, 'readSync');
     try {
-      let [indexed, scanned] = [0, 0];
+      let indexed = 0;
+      let scanned = 0;
       for await (const page of store.sizes()) {
         indexed += page.reduce((sum, { bytes }) => sum + bytes, 0);
       }

@@ -5,7 +5,10 @@ import { storedVersions } from '../../../../src/core/inspection/versions/storedV
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 
-/** The API version at the beginning of a value, found in the plainest way: protobuf's two first strings, or JSON's own field. */
+/**
+ * The API version at the beginning of a value, found in the plainest way: protobuf's two first strings, or JSON's own
+ * field.
+ */
 function versionAtBeginning(value: Uint8Array): string | undefined {
   const text = Buffer.from(value).toString('latin1');
   if (text.startsWith('k8s\0')) {

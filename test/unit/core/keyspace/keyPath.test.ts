@@ -154,7 +154,10 @@ describe('keyPath', function () {
   });
 });
 
-/** Key → path → key unchanged, no path twice, and nothing in a path that normalisation or VS Code's drive rule would change. */
+/**
+ * Key → path → key unchanged, no path twice, and nothing in a path that normalisation or VS Code's drive rule would
+ * change.
+ */
 function assertLossless(keys: readonly Uint8Array[]): void {
   const paths = new Set<string>();
   for (const key of keys) {

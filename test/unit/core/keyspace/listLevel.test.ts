@@ -124,7 +124,8 @@ describe('listLevel', function () {
       children.map(brief),
       names.map(name => `directory "${name}" 5000`),
     );
-    // All names; those after the first; those after workerA, which has a letter where the first has none; and that after workers1.
+    // All names; those after the first; those after workerA, which has a letter where the first has none; and that
+    // after workers1.
     assert.ok(reader.work.keysWalked <= (8 + 7 + 3 + 1) * 5_000, `${reader.work.keysWalked} keys walked`);
   });
 

@@ -124,7 +124,8 @@ describe('walkKeys', function () {
       },
     };
     restless.compact(restless.put(['x']));
-    // Each page but the first of a revision meets a compacted one; every move brings a page, so the walk ends all the same.
+    // Each page but the first of a revision meets a compacted one; every move brings a page, so the walk ends all the
+    // same.
     assert.equal((await walkAll(vanishing, nothing)).length, 5_001);
     assert.ok(calls <= 12, `${calls} calls`);
     restless.beforeCall = () => restless.compact(restless.put(['y']));

@@ -14,7 +14,8 @@ import { seededRandom } from '../../../support/seededRandom';
 async function walk(reader: KeyspaceReader, prefixes: readonly string[], options: WalkValuesOptions = {}) {
   const keys: string[] = [];
   const totals: number[] = [];
-  let [moves, revision] = [0, 0n];
+  let moves = 0;
+  let revision = 0n;
   for await (const page of walkValues(reader, prefixes.map(bytesFromText), options)) {
     keys.push(...page.keyValues.map(({ key }) => textFromBytes(key) ?? ''));
     totals.push(page.total);
@@ -82,7 +83,8 @@ describe('walking over values', () => {
   it('has several requests under way to a distant source, and gives the same keys', async () => {
     const keys = Array.from({ length: 30_000 }, (_, index) => `/app/${index % 7}/${index}`);
     const reader = new MemoryReader(keys);
-    let [running, most] = [0, 0];
+    let running = 0;
+    let most = 0;
     reader.beforeCall = async () => {
       most = Math.max(most, ++running);
       await sleep(30);

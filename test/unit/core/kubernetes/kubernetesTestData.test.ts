@@ -39,7 +39,8 @@ describe("kubernetes: Kubernetes' own test data", function () {
     for (const [release, name, object] of everyObject(releases)) {
       const decoded = decodeValue(emptyBytes, object.protobuf);
       const isComplete = isSame(decoded.object, object.jsonOfItsRelease) && decoded.unknownFields === undefined;
-      // Fields that the newest release has dropped stay visible, if without their names; those it has added may print null.
+      // Fields that the newest release has dropped stay visible, if without their names; those it has added may print
+      // null.
       const isAsNewest = isSame(decoded.object, object.json);
       const isRight = decoded.problem === undefined && (isComplete || isAsNewest);
       if (isRight !== !isException(release, name)) {

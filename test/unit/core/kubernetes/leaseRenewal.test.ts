@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
+import { presentItems } from '../../../../src/core/base/collections';
 import { isLeaseRenewal } from '../../../../src/core/kubernetes/diff/leaseRenewal';
 
 /** Returns a protobuf field with a length, for lengths below 128. */
@@ -9,11 +10,13 @@ function field(number: number, content: Uint8Array): Uint8Array {
 
 /** Returns a Lease as the API server stores it. */
 function lease({ holder = 'node-1', renewed = 1, seconds = 40, label = 'a', kind = 'Lease' } = {}): Uint8Array {
-  const spec = Buffer.concat([
-    ...(holder === '' ? [] : [field(1, bytesFromText(holder))]),
-    Buffer.from([(2 << 3) + 0, seconds]),
-    field(4, Buffer.from(renewed > 1 ? [(1 << 3) + 0, renewed] : [])),
-  ]);
+  const spec = Buffer.concat(
+    presentItems([
+      holder !== '' && field(1, bytesFromText(holder)),
+      Buffer.from([(2 << 3) + 0, seconds]),
+      field(4, Buffer.from(renewed > 1 ? [(1 << 3) + 0, renewed] : [])),
+    ]),
+  );
   const metadata = Buffer.concat([
     field(1, bytesFromText('name')),
     Buffer.from([(7 << 3) + 0, renewed]),

@@ -21,7 +21,10 @@ interface ServedResource {
   readonly file: string;
 }
 
-/** What the server adds when it reads (its defaults), and what it changed between the two readings. By the key's beginning. */
+/**
+ * What the server adds when it reads (its defaults), and what it changed between the two readings. By the key's
+ * beginning.
+ */
 const differences: readonly (readonly [prefix: string, reason: string, change: (object: Mutable) => void])[] = [
   ['/registry/persistentvolumeclaims/', 'status.phase is a default', object => delete at(object, 'status').phase],
   [

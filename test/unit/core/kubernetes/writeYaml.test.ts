@@ -187,7 +187,8 @@ describe('kubernetes: writing YAML and JSON', () => {
   it('does not indent a long list deep inside until the document is many times as long', () => {
     const list: JsonValue = Array.from({ length: 80_000 }, () => 1);
     const value = Array.from({ length: 60 }).reduce<JsonValue>(inner => ({ a: inner }), list);
-    const [yaml, json] = [writeYaml(value), writeJson(value)];
+    const yaml = writeYaml(value);
+    const json = writeJson(value);
     assert.ok(yaml.length < 1_000_000, `${yaml.length} characters of YAML`);
     assert.ok(json.length < 1_000_000, `${json.length} characters of JSON`);
     assert.deepEqual(parse(yaml), value);

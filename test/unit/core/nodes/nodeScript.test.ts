@@ -113,7 +113,9 @@ describe('the steps of a restore', () => {
 
   it('start at a revision above that of any earlier restore, also from an older snapshot', () => {
     const now = Date.UTC(2027, 0, 1);
-    const [first, tenMinutes, writes] = [chooseRevision(5_000_000n, now), 600_000, 1_000_000n];
+    const first = chooseRevision(5_000_000n, now);
+    const tenMinutes = 600_000;
+    const writes = 1_000_000n;
     assert.ok(first > 1_005_000_000n);
     for (const known of [1n, 5_000_000n, first + writes, first * 2n]) {
       const second = chooseRevision(known, now + tenMinutes);

@@ -205,7 +205,8 @@ describe('damaged snapshot files', () => {
       const path = changed(database => database.fill(0xff, page * pageSize, (page + 1) * pageSize));
       const { count, reasons } = await whatIsLeft(path);
       assert.deepEqual(reasons, ['wrongId']);
-      // Older revisions of a key stand in for the newest ones that are lost, and lost deletions leave keys that are gone.
+      // Older revisions of a key stand in for the newest ones that are lost, and lost deletions leave keys that are
+      // gone.
       assert.ok(Math.abs(count - sound.count) <= 60, `${count} of ${sound.count}`);
       await rejectsWith(snapshotStatus(path), 'snapshot.damaged', { path, page, reason: 'wrongId' });
     }

@@ -1,6 +1,6 @@
 /**
- * Writes files in bbolt's format, of any page size and with both kinds of freelist: real servers make pages of their machine's
- * size only. What it writes is checked against etcdutl in test/integration/snapshot.
+ * Writes files in bbolt's format, of any page size and with both kinds of freelist: real servers make pages of their
+ * machine's size only. What it writes is checked against etcdutl in test/integration/snapshot.
  */
 import { concatBytes } from '../../../../src/core/base/bytes';
 

@@ -1,4 +1,7 @@
-/** Writes files in the format of etcd's write-ahead log. What it writes is what real servers write: see test/integration/snapshot. */
+/**
+ * Writes files in the format of etcd's write-ahead log. What it writes is what real servers write: see
+ * test/integration/snapshot.
+ */
 import { crc32c } from '../../../../src/core/base/crc32c';
 
 /** Fields of a protobuf message: numbers, and bytes or nested messages. */

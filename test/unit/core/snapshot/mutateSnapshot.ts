@@ -1,4 +1,7 @@
-/** Breaks a file in one place or a few and opens, lists and reads it: nothing but a typed error or a partial answer may come of it. */
+/**
+ * Breaks a file in one place or a few and opens, lists and reads it: nothing but a typed error or a partial answer may
+ * come of it.
+ */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
@@ -26,7 +29,9 @@ interface Patch {
   readonly bytes: Uint8Array;
 }
 
-/** Runs mutations numbered from `from` up to `to` on a file whose bytes are `original`, which are restored after each. */
+/**
+ * Runs mutations numbered from `from` up to `to` on a file whose bytes are `original`, which are restored after each.
+ */
 export async function runMutations(
   path: string,
   original: Uint8Array,

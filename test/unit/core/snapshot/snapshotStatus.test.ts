@@ -68,7 +68,8 @@ describe('snapshotStatus and describeSnapshot', () => {
       const status = await snapshotStatus(path, { isSequential }).finally(() => reads.restore());
       return { status, bytes: reads.calls.reduce((sum, { result = 0 }) => sum + result, 0) };
     };
-    const [once, twice] = [await read(true), await read(false)];
+    const once = await read(true);
+    const twice = await read(false);
     assert.deepEqual(once.status, twice.status);
     assert.ok(once.bytes > database.length / 2 && once.bytes < 0.55 * twice.bytes, `${once.bytes} and ${twice.bytes}`);
   });

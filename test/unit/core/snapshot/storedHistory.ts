@@ -41,7 +41,10 @@ export function randomHistory(random: SeededRandom, transactions: number, keys: 
   return events;
 }
 
-/** What a compaction leaves: of each key the newest revision up to it, unless that is a deletion, and all that came after. */
+/**
+ * What a compaction leaves: of each key the newest revision up to it, unless that is a deletion, and all that came
+ * after.
+ */
 export function compacted(events: readonly HistoryEvent[], revision: bigint): HistoryEvent[] {
   const newest = new Map(events.filter(({ main }) => main <= revision).map(event => [event.key, event]));
   return events.filter(event => event.main > revision || (newest.get(event.key) === event && event.put !== undefined));

@@ -14,7 +14,8 @@ import { guardedPut, LogWriter } from './logWriter';
 
 /** At this revision, no file has the value of `/a`, because it was written before the log begins. */
 const revision = 81n;
-const [a, b] = ['/registry/secrets/shop/a', '/registry/secrets/shop/b'];
+const a = '/registry/secrets/shop/a';
+const b = '/registry/secrets/shop/b';
 
 async function allOf<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
   const all: T[] = [];

@@ -43,7 +43,10 @@ function copied(from: string, to: string, fields: JsonObject = {}): Uint8Array {
   return encodeNew(bytesFromText(to), renderJson({ ...decoded, object }), 'json', registryPrefixes);
 }
 
-/** Deletes keys of the cluster, changes others, and returns what would hinder the deleted ones from returning as they were. */
+/**
+ * Deletes keys of the cluster, changes others, and returns what would hinder the deleted ones from returning as they
+ * were.
+ */
 async function obstaclesOf(
   returning: readonly string[],
   now: Readonly<Record<string, Uint8Array | undefined>> = {},
@@ -99,7 +102,8 @@ describe('obstacles to the return of Kubernetes objects', () => {
 
   it('include encrypted objects that a custom resource in their namespace can own', async () => {
     const resource = '/registry/databases.example.com/clusters/shop/orders';
-    const [secret, elsewhere] = ['/registry/secrets/shop/orders-root', '/registry/secrets/other/token'] as const;
+    const secret = '/registry/secrets/shop/orders-root';
+    const elsewhere = '/registry/secrets/other/token';
     const encrypted = bytesFromText('k8s:enc:aescbc:v1:key1:0123456789abcdef');
     const metadata = { name: 'orders', namespace: 'shop', uid: otherUid };
     const owner = { apiVersion: 'databases.example.com/v1', kind: 'Cluster', metadata };
@@ -187,11 +191,10 @@ describe('obstacles to the return of Kubernetes objects', () => {
   });
 
   it('are addresses of Services that others have now, but not those of Services without a cluster IP', async () => {
-    const [balancer, headless] = [
-      '/registry/services/specs/shop/web-lb',
-      '/registry/services/specs/data-platform/postgres-hl',
-    ];
-    const [a, b] = ['/registry/services/specs/other/a', '/registry/services/specs/other/b'];
+    const balancer = '/registry/services/specs/shop/web-lb';
+    const headless = '/registry/services/specs/data-platform/postgres-hl';
+    const a = '/registry/services/specs/other/a';
+    const b = '/registry/services/specs/other/b';
     const ofPort = { clusterIP: '10.96.0.99', clusterIPs: ['10.96.0.99'], healthCheckNodePort: 0 };
     const { conflicts } = await obstaclesOf([balancer, headless], {
       [a]: copied(balancer, a, { ...ofPort, ports: [{ port: 80, nodePort: 31177 }] }),
@@ -206,7 +209,8 @@ describe('obstacles to the return of Kubernetes objects', () => {
 
   it('are hosts and paths that a different Ingress of the same class serves now', async () => {
     const ingress = '/registry/ingress/shop/shop';
-    const [same, other] = ['/registry/ingress/other/same', '/registry/ingress/other/class'];
+    const same = '/registry/ingress/other/same';
+    const other = '/registry/ingress/other/class';
     const rule = (host: string, path: string) => ({
       host,
       http: { paths: [{ path, pathType: 'Prefix', backend: { service: { name: 'a', port: { number: 80 } } } }] },
@@ -224,8 +228,10 @@ describe('obstacles to the return of Kubernetes objects', () => {
   });
 
   it('are Jobs that run again, also those of a CronJob, and CronJobs that may have missed a run', async () => {
-    const [finished, suspended] = ['/registry/jobs/ci/indexed', '/registry/jobs/ci/suspended'];
-    const [running, cronJob] = ['/registry/jobs/ci/every-minute-29920214', '/registry/cronjobs/ci/every-minute'];
+    const finished = '/registry/jobs/ci/indexed';
+    const suspended = '/registry/jobs/ci/suspended';
+    const running = '/registry/jobs/ci/every-minute-29920214';
+    const cronJob = '/registry/cronjobs/ci/every-minute';
     const former = { [running]: edited(running, object => ({ ...object, status: { active: 1 } })) };
     const { jobs, cronJobs } = await obstaclesOf([finished, suspended, running, cronJob], {}, former);
     assert.deepEqual(

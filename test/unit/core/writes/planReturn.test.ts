@@ -36,7 +36,8 @@ describe('returning Kubernetes objects', () => {
   });
 
   it('keep names that contain the uid of another object, because their keys do not change', () => {
-    const [former, uid] = ['271a67fd-39e9-444e-9f25-442652961f4d', '11111111-2222-4333-8444-555555555555'];
+    const former = '271a67fd-39e9-444e-9f25-442652961f4d';
+    const uid = '11111111-2222-4333-8444-555555555555';
     const replaced = (text: string) => textFromBytes(replaceUids(bytesFromText(text), new Map([[former, uid]])));
     const names = `{"name":"snapcontent-${former}","volumeName":"pvc-${former}","host":"${former}.example.test"}`;
     assert.equal(replaced(names), names);

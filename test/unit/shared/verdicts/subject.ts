@@ -6,8 +6,8 @@ export interface Verdict {
 }
 
 /**
- * A view with a verdict. Its facts are those of the first situation, in which everything is well and was examined, changed by another
- * situation and by what was not seen.
+ * A view with a verdict. Its facts are those of the first situation, in which everything is well and was examined,
+ * changed by another situation and by what was not seen.
  */
 export interface Subject {
   readonly title: string;

@@ -1,6 +1,6 @@
 /**
- * A verdict covers only what was examined. The functions behind the reports run over every situation with everything that can be missing
- * from their facts. `verdicts.md` lists what they say: `npm test -- unit --update` renews it.
+ * A verdict covers only what was examined. The functions behind the reports run over every situation with everything
+ * that can be missing from their facts. `verdicts.md` lists what they say: `npm test -- unit --update` renews it.
  */
 import assert from 'node:assert/strict';
 import type { ReportView } from '../../../../src/report/reportView';

@@ -10,7 +10,8 @@ describe('the samples of a light health check', () => {
     const reader = new MemoryReader();
     reader.put(...storedKeys().map(({ key, value }) => [key, value] as const));
     // All calls that are waiting get their answers together: that is one round.
-    let [rounds, round] = [0, undefined as Promise<void> | undefined];
+    let rounds = 0;
+    let round = undefined as Promise<void> | undefined;
     reader.beforeCall = () => {
       round ??= nextTurn().then(() => {
         round = undefined;

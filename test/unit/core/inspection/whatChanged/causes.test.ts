@@ -28,7 +28,8 @@ describe('the causes of an invented incident', () => {
   });
 
   it('notes a target port that no Pod declares and a policy without rules, until they are repaired', async () => {
-    const [service, policy] = ['/registry/services/specs/shop/web', '/registry/networkpolicies/shop/deny'];
+    const service = '/registry/services/specs/shop/web';
+    const policy = '/registry/networkpolicies/shop/deny';
     const target = (targetPort: number) =>
       cluster.edit(service, 'kubectl', ({ spec }) => Object.assign(spec.ports[0], { targetPort }));
     const notes = async () => {
@@ -100,10 +101,8 @@ describe('the causes of an invented incident', () => {
       const pod = cluster.object(pods()[0] ?? '');
       const message = "1 node(s) had untolerated taint(s), 2 node(s) didn't match Pod's node affinity/selector.";
       const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
-      const [spec, status] = [
-        { ...pod.spec, ...demand, nodeName: undefined },
-        { phase: 'Pending', conditions },
-      ];
+      const spec = { ...pod.spec, ...demand, nodeName: undefined };
+      const status = { phase: 'Pending', conditions };
       const metadata = { ownerReferences: pod.metadata.ownerReferences };
       cluster.create('/registry/pods/shop/web-new', controller, { ...pod, metadata, spec, status });
       const causes = (await timeline()).filter(line => line.includes(' cause of'));

@@ -116,7 +116,8 @@ describe('the changes of an invented incident', () => {
   });
 
   it('lets the label of a node explain only the deleted Pods of a DaemonSet', async () => {
-    const [pod = '', agent] = [pods()[0], '/registry/pods/shop/agent-a'];
+    const pod = pods()[0] ?? '';
+    const agent = '/registry/pods/shop/agent-a';
     const { nodeName } = cluster.object(pod).spec;
     const ownerReferences = [{ kind: 'DaemonSet', name: 'agent', controller: true }];
     cluster.create(agent, controller, { kind: 'Pod', metadata: { ownerReferences }, spec: { nodeName } });
@@ -265,7 +266,8 @@ describe('the changes of an invented incident', () => {
   });
 
   it('does not name the managers of a restored object', async () => {
-    const [key, other] = ['/registry/configmaps/shop/settings-1', '/registry/configmaps/shop/copy'];
+    const key = '/registry/configmaps/shop/settings-1';
+    const other = '/registry/configmaps/shop/copy';
     const value = JSON.stringify(cluster.object(key));
     const creationOf = async (id: string) =>
       (await whatChanged(cluster, { limit: 200 })).lines

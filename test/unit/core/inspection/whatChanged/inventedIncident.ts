@@ -1,5 +1,7 @@
 /** A quiet recorded cluster on which each test stages an incident. */
+
 import assert from 'node:assert/strict';
+import { presentItems } from '../../../../../src/core/base/collections';
 import type { ChangeTimeline, TimelineOptions } from '../../../../../src/core/inspection/whatChanged/changeTimeline';
 import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
 import { causeText, effectTexts, objectProblemText, roleText } from '../../../../../src/report/whatChangedTexts';
@@ -7,11 +9,11 @@ import { type RecordedWrite, recordedWrites, WrittenHistory } from '../../../../
 
 export const textsOf = (timeline: ChangeTimeline) =>
   timeline.lines.map(line =>
-    [
+    presentItems([
       causeText(line),
-      ...(line.role ? [`${roleText(line.role)}: ${line.problems.map(objectProblemText).join(', ')}`] : []),
+      line.role && `${roleText(line.role)}: ${line.problems.map(objectProblemText).join(', ')}`,
       ...effectTexts(line, timeline).map(({ label, text }) => `${label}: ${text}`),
-    ].join('. '),
+    ]).join('. '),
   );
 export const firstOf = (timeline: ChangeTimeline) => textsOf(timeline)[0] ?? '';
 

@@ -161,7 +161,8 @@ describe('the problems of an invented incident', () => {
   });
 
   it('does not call a rollout healthy whose Pod fails soon after it was ready', async () => {
-    const [key, pod] = ['/registry/pods/shop/web-new', cluster.object(pods()[0] ?? '')];
+    const key = '/registry/pods/shop/web-new';
+    const pod = cluster.object(pods()[0] ?? '');
     pod.spec.volumes = [{ name: 'settings', configMap: { name: 'settings-1' } }];
     cluster.edit('/registry/configmaps/shop/settings-1', 'helm', ({ data }) => Object.assign(data, { MODE: 'fast' }));
     cluster.wait(20);

@@ -39,10 +39,12 @@ async function difference(left: KeyspaceReader, right: KeyspaceReader, request: 
         textFromBytes(value) ?? '',
       ]),
     );
-  const [before, after] = [await valuesOf(left, request[0]), await valuesOf(right, request[1])];
+  const before = await valuesOf(left, request[0]);
+  const after = await valuesOf(right, request[1]);
   const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
   return keys.flatMap(key => {
-    const [a, b] = [before.get(key), after.get(key)];
+    const a = before.get(key);
+    const b = after.get(key);
     if (a === b) {
       return [];
     }
@@ -107,7 +109,8 @@ describe('comparing two keyspaces', () => {
   });
 
   it('finds nothing between equal sides, nor between empty ones', async () => {
-    const [left, right] = [new MemoryReader(['a', 'b']), new MemoryReader(['b', 'c'])];
+    const left = new MemoryReader(['a', 'b']);
+    const right = new MemoryReader(['b', 'c']);
     assert.deepEqual((await compare(left, left)).found, []);
     assert.deepEqual((await compare(new MemoryReader(), new MemoryReader())).found, []);
     assert.deepEqual((await compare(left, new MemoryReader())).found, ['D a', 'D b']);
@@ -119,7 +122,8 @@ describe('comparing two keyspaces', () => {
     const keys = Array.from({ length: 20_000 }, (_, index) => `/k/${String(index).padStart(6, '0')}`);
     const before = store.put(...keys.map((key): KeyChange => [key, bytesFromText('x')]));
     store.put(...keys.slice(100, 103).map((key): KeyChange => [key, bytesFromText('y')]));
-    const [left, right] = [new Counting(store), new Counting(store)];
+    const left = new Counting(store);
+    const right = new Counting(store);
     assert.equal((await compare(left, right, { leftRevision: before })).found.length, 3);
     assert.ok(left.values < 300 && right.values < 300, `${left.values} and ${right.values} values`);
     await compare(left, right, { leftRevision: before, everyValue: true });
@@ -128,7 +132,8 @@ describe('comparing two keyspaces', () => {
 
   it('does not trust equal revisions of another history', async () => {
     // A store that was restored and went on by itself: the same key at the same revision, with another value.
-    const [left, right] = [new MemoryReader(), new MemoryReader()];
+    const left = new MemoryReader();
+    const right = new MemoryReader();
     for (const [store, word] of [
       [left, 'ours'],
       [right, 'theirs'],
@@ -142,7 +147,8 @@ describe('comparing two keyspaces', () => {
   });
 
   it('tells changes among keys taken for equal after the contradiction, each once', async () => {
-    const [left, right] = [new MemoryReader(), new MemoryReader()];
+    const left = new MemoryReader();
+    const right = new MemoryReader();
     left.put(...valued(['a', 'x'], ['b', 'x'], ['m', 'x'], ['z', 'x']));
     right.put(...valued(['a', 'x'], ['b', 'x'], ['m', 'x'], ['z', 'x']));
     left.put(...valued(['a', 'ours'], ['z', 'ours']));
@@ -159,7 +165,8 @@ describe('comparing two keyspaces', () => {
     this.timeout(60_000);
     for (let seed = 1; seed <= 150; seed++) {
       const random = seededRandom(seed);
-      const [left, right] = [new MemoryReader(), new MemoryReader()];
+      const left = new MemoryReader();
+      const right = new MemoryReader();
       const common = random.below(12);
       const revisions: [bigint[], bigint[]] = [[], []];
       const steps = common + random.below(8);

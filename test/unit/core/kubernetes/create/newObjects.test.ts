@@ -44,7 +44,10 @@ const minimalObjects: readonly MinimalObject[] = JSON.parse(
 
 const creation = { uid: '2d7b1a52-6c0e-4b1e-9d0a-3a4f5f6b7c8d', time: '2026-01-31T12:00:00Z' };
 
-/** What a server returns but does not store, what it takes from other objects or its own settings, and what is newer than it, by path. */
+/**
+ * What a server returns but does not store, what it takes from other objects or its own settings, and what is newer
+ * than it, by path.
+ */
 const addedByServer: Readonly<Record<string, readonly string[]>> = {
   // Admission plugins: ServiceAccount, DefaultTolerationSeconds, Priority. The kubelet computes the quality of service.
   Pod: [

@@ -46,7 +46,8 @@ describe('describing a change', () => {
   });
 
   it('reports a list whose order has changed', () => {
-    const [backup, migrate] = [{ name: 'backup' }, { name: 'migrate' }];
+    const backup = { name: 'backup' };
+    const migrate = { name: 'migrate' };
     assert.deepEqual(lines(changed({ steps: [backup, migrate] }, { steps: [migrate, backup] })), ['steps changed']);
   });
 

@@ -50,7 +50,8 @@ describe('merging the changes of two clients', () => {
   });
 
   it('does not fuse the elements of a list that Kubernetes treats as a whole', () => {
-    const [first, any] = [{ key: 'zone' }, { key: 'gpu', operator: 'Exists' }];
+    const first = { key: 'zone' };
+    const any = { key: 'gpu', operator: 'Exists' };
     assert.deepEqual(merged([first], [first, { ...any, effect: 'NoSchedule' }], [first, any], 'tolerations'), [
       'spec.tolerations',
     ]);

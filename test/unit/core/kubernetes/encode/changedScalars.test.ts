@@ -17,7 +17,10 @@ import { seededRandom } from '../../../../support/seededRandom';
 import { otherValue, type ScalarPlace, scalarPlaces, withoutValue, withValue } from './scalarPlaces';
 import { assertOnlyFieldDiffers, envelope, withUnknownFields } from './wireTree';
 
-/** The pod template alone stands in twenty kinds: a field is changed in so many kinds, and of what is left one in so many. */
+/**
+ * The pod template alone stands in twenty kinds: a field is changed in so many kinds, and of what is left one in so
+ * many.
+ */
 const timesEachField = 2;
 const oneScalarOf = 20;
 /** Reading YAML takes ten times as long as JSON: one edit of so many. */

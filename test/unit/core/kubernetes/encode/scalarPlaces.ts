@@ -51,7 +51,9 @@ function* elementPlaces(field: FieldType, value: JsonValue, path: Path, numbers:
   if (message === undefined) {
     yield { field, value, path, numbers };
   } else if (message.json === 'object') {
-    yield* isJsonObject(value) ? scalarPlaces(message, value, path, numbers) : [];
+    if (isJsonObject(value)) {
+      yield* scalarPlaces(message, value, path, numbers);
+    }
   } else {
     const inner = message.fields.find(found => found?.shape === 'list' && Array.isArray(value));
     if (inner) {

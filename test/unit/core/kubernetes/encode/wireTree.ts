@@ -24,8 +24,8 @@ export function envelope(apiVersion: string, kind: string, message: Uint8Array):
 }
 
 /**
- * Asserts that two messages are the same byte for byte but for one field, at the end of a path of field numbers, and that no
- * field came, went or moved.
+ * Asserts that two messages are the same byte for byte but for one field, at the end of a path of field numbers, and
+ * that no field came, went or moved.
  */
 export function assertOnlyFieldDiffers(
   before: Uint8Array,

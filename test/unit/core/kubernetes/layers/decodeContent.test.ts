@@ -11,7 +11,8 @@ const packed = (text: string) => bytesFromText(gzipSync(text).toString('base64')
 
 describe('the content of packed values', () => {
   it('is what the text, the changes and an export show', () => {
-    const [before, after] = [packed('{"mode":"blue"}'), packed('{"mode":"green"}')];
+    const before = packed('{"mode":"blue"}');
+    const after = packed('{"mode":"green"}');
     assert.equal(textOfContent(decodeContent(key, after, registryPrefixes)), '{\n  "mode": "green"\n}\n');
     assert.deepEqual(describeChange({ key, before, after }, registryPrefixes).change, {
       what: 'fields',

@@ -10,7 +10,9 @@ import {
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../../support/kubernetesA';
 
-/** Kinds that are served and never stored: answers, requests, parts of others; and what has no key under its own name. */
+/**
+ * Kinds that are served and never stored: answers, requests, parts of others; and what has no key under its own name.
+ */
 const neverStored = new Set(
   `APIGroup APIGroupDiscovery APIVersions Binding ComponentStatus DeploymentRollback Eviction PartialObjectMetadata
   PodStatusResult RangeAllocation Scale SerializedReference Status TokenRequest`.split(/\s+/),

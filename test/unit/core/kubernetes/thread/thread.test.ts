@@ -71,8 +71,8 @@ describe('long texts', function () {
 });
 
 /**
- * Fails if the work is done before anything else of this thread could run. The answer of a different thread cannot arrive between
- * microtasks, however fast it is.
+ * Fails if the work is done before anything else of this thread could run. The answer of a different thread cannot
+ * arrive between microtasks, however fast it is.
  */
 async function whileOthersWork<T>(work: Promise<T>): Promise<T> {
   let isDone = false;

@@ -15,7 +15,10 @@ import {
 /** Longer than any test, so that a busy machine changes no result. */
 const noLimit = 3_600_000;
 
-/** Writes a path with dots only, and as the API server does, which names some fields by their place in its internal types. */
+/**
+ * Writes a path with dots only, and as the API server does, which names some fields by their place in its internal
+ * types.
+ */
 function serverName(path: string): string {
   return path
     .replaceAll(/\[([^\]]*)\]/g, '.$1')

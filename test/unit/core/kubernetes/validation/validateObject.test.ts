@@ -64,10 +64,8 @@ describe('validation of built-in kinds', () => {
   });
 
   it('is quiet about what was stored, even if it has moved, but not about a second one', async () => {
-    const [bad, good] = [
-      { name: 'a', image: 'a', imagePullPolicy: 'Often' },
-      { name: 'b', image: 'b' },
-    ];
+    const bad = { name: 'a', image: 'a', imagePullPolicy: 'Often' };
+    const good = { name: 'b', image: 'b' };
     assert.deepEqual(await check(podTemplate(good, bad), podTemplate(bad)), []);
     assert.deepEqual(await check(podTemplate(bad, { ...bad, name: 'b' }), podTemplate(bad)), [
       'template.spec.containers[1].imagePullPolicy notSupported',
