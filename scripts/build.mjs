@@ -111,7 +111,10 @@ const extension = {
 /** What the editor loads. It imports `extension.mjs`. @type {import('esbuild').BuildOptions} */
 const main = { ...forNode, entryPoints: ['src/main.cjs'], outfile: 'dist/main.cjs', minify: production };
 
-/** Only `node:` may stay outside: a stray import of `vscode` fails the build here. @type {import('esbuild').BuildOptions} */
+/**
+ * Only `node:` may stay outside: a stray import of `vscode` fails the build here.
+ * @type {import('esbuild').BuildOptions}
+ */
 const core = {
   ...bundle,
   entryPoints: { core: 'src/core/index.ts', capabilities: 'src/capabilities/index.ts' },
@@ -121,8 +124,8 @@ const core = {
 };
 
 /**
- * The code of the threads of core/snapshot. It is found by this name, wherever the rest of that folder was bundled to, and
- * loads nothing else. @type {import('esbuild').BuildOptions}
+ * The code of the threads of core/snapshot. It is found by this name, wherever the rest of that folder was bundled to,
+ * and loads nothing else. @type {import('esbuild').BuildOptions}
  */
 const snapshotThread = {
   ...bundle,
@@ -132,7 +135,10 @@ const snapshotThread = {
   metafile: production,
 };
 
-/** One script and one style sheet a panel: every folder of `media` with an `index.ts`. @type {import('esbuild').BuildOptions} */
+/**
+ * One script and one style sheet a panel: every folder of `media` with an `index.ts`.
+ * @type {import('esbuild').BuildOptions}
+ */
 const panels = {
   ...bundle,
   entryPoints: readdirSync(join(root, 'media')).flatMap(name =>

@@ -3,7 +3,10 @@ import { spawn } from 'node:child_process';
 
 /** @typedef {readonly [command: string, ...args: string[]]} Command */
 
-/** A command is ended after it has printed nothing for this long. Its age does not matter: a busy machine is slow, not stuck. */
+/**
+ * A command is ended after it has printed nothing for this long. Its age does not matter: a busy machine is slow, not
+ * stuck.
+ */
 const defaultSilentMilliseconds = 10 * 60_000;
 /** A command that prints in an endless loop is never silent. The longest suite prints less than 1 MB. */
 const maxOutputCharacters = 50_000_000;

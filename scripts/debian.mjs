@@ -1,7 +1,7 @@
 /**
  * Fetches packages of a Debian suite into a cache folder and unpacks them there. Nothing is installed, and apt's own
- * state is neither read for packages nor written: a configuration of its own names its lists, its cache and its sources.
- * The mirror is the one that the machine itself is configured for.
+ * state is neither read for packages nor written: a configuration of its own names its lists, its cache and its
+ * sources. The mirror is the one that the machine itself is configured for.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -143,7 +143,10 @@ async function debianMirror() {
   return mirror;
 }
 
-/** Runs the task while holding a folder that only one process can make; one left by a process that is gone is taken over. */
+/**
+ * Runs the task while holding a folder that only one process can make; one left by a process that is gone is taken
+ * over.
+ */
 async function withLock(lock, task) {
   const deadline = Date.now() + maxTimeForTheLock;
   while (!(await tryLock(lock))) {
@@ -160,7 +163,8 @@ async function withLock(lock, task) {
 }
 
 async function tryLock(lock) {
-  // Made beside and renamed, so that a lock never stands without the id of its holder. Renaming onto a non-empty folder fails.
+  // Made beside and renamed, so that a lock never stands without the id of its holder. Renaming onto a non-empty folder
+  // fails.
   const mine = await mkdtemp(`${lock}-`);
   await writeFile(join(mine, 'pid'), String(process.pid));
   try {

@@ -1,6 +1,6 @@
 /**
- * Writes src/core/kubernetes/schema/listKeys.generated.ts: the fields by which Kubernetes identifies the elements of a list. They are the
- * markers `+listType=map` and `+listMapKey` in the `.proto` files of Debian's packages.
+ * Writes src/core/kubernetes/schema/listKeys.generated.ts: the fields by which Kubernetes identifies the elements of a
+ * list. They are the markers `+listType=map` and `+listMapKey` in the `.proto` files of Debian's packages.
  *
  *   npm run generate:list-keys [-- --refresh]
  */

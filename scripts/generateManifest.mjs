@@ -1,4 +1,7 @@
-/** Writes the commands of src/manifest/commandList.ts and the tools of src/agents/toolList.ts to package.json and package.nls.json. */
+/**
+ * Writes the commands of src/manifest/commandList.ts and the tools of src/agents/toolList.ts to package.json and
+ * package.nls.json.
+ */
 import { execSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -4,9 +4,9 @@
  *   npm run generate:schema [-- --refresh] [-- --source FOLDER]
  *   npm run generate:schema -- --openshift FOLDER
  *
- * A field's number and type come from the `.proto` files that Kubernetes publishes, its JSON name and when it is omitted
- * from the json tags of the Go types beside them. Both are read from Debian's packages of two suites, and before them
- * from FOLDER, if given: one that holds `k8s.io/api` and, optionally, `k8s.io/apimachinery` and
+ * A field's number and type come from the `.proto` files that Kubernetes publishes, its JSON name and when it is
+ * omitted from the json tags of the Go types beside them. Both are read from Debian's packages of two suites, and
+ * before them from FOLDER, if given: one that holds `k8s.io/api` and, optionally, `k8s.io/apimachinery` and
  * `k8s.io/apiextensions-apiserver`, such as `staging/src` of Kubernetes itself. The newest release comes first; older
  * ones add the kinds, versions and fields that it no longer has.
  *
@@ -35,7 +35,9 @@ const output = fileURLToPath(
 const openShiftFile =
   /^(?:apps|authorization|build|image|network|oauth|project|quota|route|security|template|user)\/v1\/generated\.proto$/;
 
-/** Types that write themselves to JSON in a form of their own (their MarshalJSON); `schema/specialTypes.ts` knows each. */
+/**
+ * Types that write themselves to JSON in a form of their own (their MarshalJSON); `schema/specialTypes.ts` knows each.
+ */
 const specialTypes = {
   'k8s.io.apimachinery.pkg.apis.meta.v1.Time': 'Time',
   'k8s.io.apimachinery.pkg.apis.meta.v1.MicroTime': 'MicroTime',

@@ -1,11 +1,12 @@
 /**
- * Writes src/core/inspection/versions/removedVersions.generated.ts: in which Kubernetes release each API version ends, as facts.
+ * Writes src/core/inspection/versions/removedVersions.generated.ts: in which Kubernetes release each API version ends,
+ * as facts.
  *
  *   npm run generate:versions -- FOLDER
  *
- * FOLDER is a clone of k8s.io/api with a branch for each release (`release-1.31`) and the tags of those that have none yet. The
- * release that no longer serves a kind comes from its `APILifecycleRemoved`, by which the API server itself decides. The release
- * that can no longer read its objects is the first one without the Go type.
+ * FOLDER is a clone of k8s.io/api with a branch for each release (`release-1.31`) and the tags of those that have none
+ * yet. The release that no longer serves a kind comes from its `APILifecycleRemoved`, by which the API server itself
+ * decides. The release that can no longer read its objects is the first one without the Go type.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -19,7 +20,8 @@ if (!source) {
 
 /**
  * Not in k8s.io/api. From https://kubernetes.io/docs/reference/using-api/deprecation-guide/#v1-22, without
- * CustomResourceDefinitions: API servers still store them as v1beta1 (1.36 does), although they no longer serve that version.
+ * CustomResourceDefinitions: API servers still store them as v1beta1 (1.36 does), although they no longer serve that
+ * version.
  */
 const others = [['apiregistration.k8s.io/v1beta1', 'APIService', 22, undefined, 'apiregistration.k8s.io/v1']];
 
@@ -80,8 +82,8 @@ for (const [minor, commit] of releases) {
 }
 
 /**
- * The version that took over, if the lifecycle names none: the most stable one that the last release with the old version had, too. Only
- * then could an API server rewrite the objects.
+ * The version that took over, if the lifecycle names none: the most stable one that the last release with the old
+ * version had, too. Only then could an API server rewrite the objects.
  */
 function findSuccessor(name, last) {
   const [apiVersion, kind] = name.split(' ');

@@ -1,6 +1,6 @@
 /**
- * Prints the warnings, errors and endings in folders of Go source, as one line of JSON each. It finds only messages that are literals.
- * Usage: node scripts/listEtcdMessages.mjs FOLDER…
+ * Prints the warnings, errors and endings in folders of Go source, as one line of JSON each. It finds only messages
+ * that are literals. Usage: node scripts/listEtcdMessages.mjs FOLDER…
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Makes the npm package of the command line from the last production build, in dist/command-line: the files that `etcdscope.mjs` can load, and
- * no dependencies.
+ * Makes the npm package of the command line from the last production build, in dist/command-line: the files that
+ * `etcdscope.mjs` can load, and no dependencies.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

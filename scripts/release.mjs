@@ -1,5 +1,6 @@
 /**
- * Makes all files of a release in dist/release, from the last `npm run package`. Runs on Linux and macOS; only macOS can sign for itself.
+ * Makes all files of a release in dist/release, from the last `npm run package`. Runs on Linux and macOS; only macOS
+ * can sign for itself.
  *
  *   npm run release [-- PLATFORM…]
  */

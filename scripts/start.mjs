@@ -1,6 +1,6 @@
 /**
- * Shows the extension at work: an etcd with the state of a Kubernetes cluster, and a VS Code connected to it. Without an
- * etcd, VS Code opens a snapshot with that state.
+ * Shows the extension at work: an etcd with the state of a Kubernetes cluster, and a VS Code connected to it. Without
+ * an etcd, VS Code opens a snapshot with that state.
  *
  *   npm start
  */

@@ -1,11 +1,15 @@
-/** What a release says about itself: to krew, to the MCP registry, and to scanners. Each function takes package.json of the npm package. */
+/**
+ * What a release says about itself: to krew, to the MCP registry, and to scanners. Each function takes package.json of
+ * the npm package.
+ */
 import { nodeVersion, programOn } from './executable.mjs';
 
 const homeOf = ({ repository }) => repository.url.replace(/\.git$/, '');
 
 /** @param {{ platform: string, name: string, sha256: string }[]} archives */
 export function krewManifest(manifest, archives) {
-  const [homepage, version] = [homeOf(manifest), `v${manifest.version}`];
+  const homepage = homeOf(manifest);
+  const version = `v${manifest.version}`;
   return {
     apiVersion: 'krew.googlecontainertools.github.com/v1alpha2',
     kind: 'Plugin',

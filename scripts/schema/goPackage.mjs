@@ -12,7 +12,8 @@ import { join } from 'node:path';
  *
  *   A field's `type` is as Go declares it.
  *
- * @typedef {{ json: Map<number, { name: string, pointer: boolean, omitEmpty: boolean, omitZero: boolean, inline: boolean, type: string }>,
+ * @typedef {{ json: Map<number, { name: string, pointer: boolean, omitEmpty: boolean, omitZero: boolean, inline:
+ * boolean, type: string }>,
  *   isKind: boolean, isList: boolean }} GoType
  */
 export function readGoPackage(folder, folderOf) {

@@ -19,7 +19,9 @@ const apiPackages = [
   /^github\.com\.(?<short>openshift\.api\.\w+\.\w+)$/,
 ];
 
-/** @returns {Promise<{ name: string, folder: string }[]>} newest first; `folder` holds Go packages by their import path. */
+/**
+ * @returns {Promise<{ name: string, folder: string }[]>} newest first; `folder` holds Go packages by their import path.
+ */
 export async function fetchKubernetesSources(refresh) {
   const found = [];
   for (const { suite, packages } of suites) {

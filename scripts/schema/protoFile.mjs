@@ -2,7 +2,8 @@
  * Reads the `generated.proto` files of Kubernetes: proto2, messages one level deep, fields on a line of their own.
  *
  * @param {string} text
- * @returns {{ name: string, messages: Map<string, Map<number, { label: string, type: string, name: string, listKeys: string[] }>> }}
+ * @returns {{ name: string, messages: Map<string, Map<number, { label: string, type: string, name: string, listKeys:
+ * string[] }>> }}
  *   the proto package and, by message and field number, each field's label (`optional`, `repeated`, `map`) and type,
  *   and the fields that identify an element if it is a list of the type `map`.
  */

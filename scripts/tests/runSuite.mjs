@@ -8,7 +8,10 @@ import { logFolder, root } from './suites.mjs';
 const compiled = join(root, 'dist/tests/test');
 /** The exit code by which a process says that it cannot run on this machine. */
 const unavailableExitCode = 77;
-/** Longer than the time limit of any test. Each test prints a line when it ends, and so do downloads and compilers while they work. */
+/**
+ * Longer than the time limit of any test. Each test prints a line when it ends, and so do downloads and compilers while
+ * they work.
+ */
 const maxSilentMinutes = 16;
 /** How much of its output is shown of a process that failed outside of a test. */
 const maxShownCharacters = 6000;
@@ -18,7 +21,8 @@ const maxShownCharacters = 6000;
  * @property {number} passed
  * @property {readonly { title: string, message: string }[]} failures
  * @property {readonly { title: string, reason: string }[]} skipped
- * @property {Record<string, number>} files How long the tests of each file took, in milliseconds, by its path below `test/`.
+ * @property {Record<string, number>} files How long the tests of each file took, in milliseconds, by its path below
+ * `test/`.
  * @property {string} [unavailable] Why it cannot run on this machine.
  */
 
@@ -136,8 +140,9 @@ async function runProcess(suite, name, files, { folder, output, environment }) {
 }
 
 /**
- * Windows get their own, because their tests check what the extension leaves in it while other suites run. Like /tmp, it is open to all
- * users: sshd runs as a different one. The name is short, because the path of a socket has at most 103 bytes.
+ * Windows get their own, because their tests check what the extension leaves in it while other suites run. Like /tmp,
+ * it is open to all users: sshd runs as a different one. The name is short, because the path of a socket has at most
+ * 103 bytes.
  */
 function temporaryFolder(parent) {
   const folder = mkdtempSync(parent + sep);

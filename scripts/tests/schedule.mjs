@@ -9,8 +9,8 @@ const processors = Math.min(availableParallelism(), 6);
 const capacity = processors * 100;
 
 /**
- * How much of a processor a process of each kind keeps busy, in percent. A window is a browser, a server, an extension host and etcd, which
- * mostly wait for each other: two processors have room for two windows.
+ * How much of a processor a process of each kind keeps busy, in percent. A window is a browser, a server, an extension
+ * host and etcd, which mostly wait for each other: two processors have room for two windows.
  */
 export const loads = { computing: 100, window: 100, servers: 50, waiting: 30, all: capacity };
 
@@ -25,7 +25,8 @@ const minProcessSeconds = 15;
 const rounds = 2;
 
 /**
- * Returns a function that runs a task of a suite when there is capacity for it. Of the tasks that fit, those of earlier suites come first.
+ * Returns a function that runs a task of a suite when there is capacity for it. Of the tasks that fit, those of earlier
+ * suites come first.
  * @param {readonly import('./suites.mjs').Suite[]} suites
  */
 export function createQueue(suites) {
@@ -57,8 +58,8 @@ export function createQueue(suites) {
 }
 
 /**
- * Divides test files among the processes of a suite: the longest goes to the process that has the least to do. The journeys of one
- * folder stay together, because they share a window.
+ * Divides test files among the processes of a suite: the longest goes to the process that has the least to do. The
+ * journeys of one folder stay together, because they share a window.
  *
  * @param {import('./suites.mjs').Suite} suite
  * @param {readonly string[]} files Paths below `test/`.

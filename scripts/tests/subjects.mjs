@@ -1,8 +1,8 @@
 /** Which test files are about which subject of docs/architecture.md. */
 
 /**
- * A subject has the folder of its name in each suite. `also` adds other folders and files, without the folder of their suite. `quick` is
- * the one file in its folder of `test/integration` that `npm test` runs.
+ * A subject has the folder of its name in each suite. `also` adds other folders and files, without the folder of their
+ * suite. `quick` is the one file in its folder of `test/integration` that `npm test` runs.
  * @type {Readonly<Record<string, { quick?: string, also?: readonly string[] }>>}
  */
 const subjects = {

@@ -12,7 +12,8 @@ export const logFolder = join(root, 'test-results/logs');
 /**
  * @typedef {object} Suite
  * @property {string} name
- * @property {'check' | 'preparation' | 'tests'} kind A check counts as one test. A preparation fetches or builds what tests need.
+ * @property {'check' | 'preparation' | 'tests'} kind A check counts as one test. A preparation fetches or builds what
+ * tests need.
  * @property {import('../commands.mjs').Command} command
  * @property {number} load Of one of its processes, see {@link loads}.
  * @property {string} [folder] Below `test/`. Its test files are appended to the command.
@@ -20,8 +21,10 @@ export const logFolder = join(root, 'test-results/logs');
  * @property {readonly string[]} [files] The files of that selection, which {@link chooseSuites} adds.
  * @property {Selection | true} [quick] What `npm test` runs of it. Without this, only `npm run test:all` runs it.
  * @property {number} [maxProcesses]
- * @property {readonly string[]} [needs] Suites whose results it uses. It is skipped if one of them is not available on this machine.
- * @property {Readonly<Record<string, string>>} [preparations] What single files need. Their tests skip themselves without it.
+ * @property {readonly string[]} [needs] Suites whose results it uses. It is skipped if one of them is not available on
+ * this machine.
+ * @property {Readonly<Record<string, string>>} [preparations] What single files need. Their tests skip themselves
+ * without it.
  * @property {readonly string[]} [after] Suites that must have ended, if they run at all.
  * @property {NodeJS.ProcessEnv} [environment]
  */
