@@ -94,9 +94,9 @@ const extension = {
     etcdscope: 'src/etcdscope.ts',
     folderGuard: 'src/folderGuard.ts',
     // The thread that parses long texts. It shares the schema of Kubernetes, which is a fifteenth of the package.
-    kubernetesThread: 'src/core/kubernetes/thread/textWorker.ts',
+    kubernetesThread: 'src/core/kubernetes/internal/thread/textWorker.ts',
     // The threads that share the values of a large walk.
-    valuesThread: 'src/core/inspection/threads/valuesWorker.ts',
+    valuesThread: 'src/core/inspection/internal/threads/valuesWorker.ts',
   },
   format: 'esm',
   splitting: true,
@@ -129,7 +129,7 @@ const core = {
  */
 const snapshotThread = {
   ...bundle,
-  entryPoints: { snapshot: 'src/core/snapshot/jobs/snapshotWorker.ts' },
+  entryPoints: { snapshot: 'src/core/snapshot/internal/jobs/snapshotWorker.ts' },
   format: 'cjs',
   outdir: 'dist',
   metafile: production,

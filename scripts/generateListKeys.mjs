@@ -1,5 +1,5 @@
 /**
- * Writes src/core/kubernetes/schema/listKeys.generated.ts: the fields by which Kubernetes identifies the elements of a
+ * Writes src/core/kubernetes/internal/schema/listKeys.generated.ts: the fields by which Kubernetes identifies the elements of a
  * list. They are the markers `+listType=map` and `+listMapKey` in the `.proto` files of Debian's packages.
  *
  *   npm run generate:list-keys [-- --refresh]
@@ -34,4 +34,7 @@ const text = [
   `export const listKeysText = \`\\\n${lines.sort().join('\n')}\n\`;`,
   '',
 ];
-writeFileSync(new URL('../src/core/kubernetes/schema/listKeys.generated.ts', import.meta.url), text.join('\n'));
+writeFileSync(
+  new URL('../src/core/kubernetes/internal/schema/listKeys.generated.ts', import.meta.url),
+  text.join('\n'),
+);

@@ -1,5 +1,5 @@
 /**
- * Writes src/core/kubernetes/schema/schema.generated.ts: the fields of every Kubernetes API message, as facts.
+ * Writes src/core/kubernetes/internal/schema/schema.generated.ts: the fields of every Kubernetes API message, as facts.
  *
  *   npm run generate:schema [-- --refresh] [-- --source FOLDER]
  *   npm run generate:schema -- --openshift FOLDER
@@ -13,7 +13,7 @@
  * With `--openshift`, it writes the table beside it instead, openShift.generated.ts, from a checkout of
  * github.com/openshift/api.
  *
- * The format of the result is described in src/core/kubernetes/schema/schema.ts, which reads it.
+ * The format of the result is described in src/core/kubernetes/schema.ts, which reads it.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -28,7 +28,7 @@ const { refresh, source, openshift } = parseArgs({
   options: { refresh: { type: 'boolean' }, source: { type: 'string' }, openshift: { type: 'string' } },
 }).values;
 const output = fileURLToPath(
-  new URL(`../src/core/kubernetes/schema/${openshift ? 'openShift' : 'schema'}.generated.ts`, import.meta.url),
+  new URL(`../src/core/kubernetes/internal/schema/${openshift ? 'openShift' : 'schema'}.generated.ts`, import.meta.url),
 );
 
 /** The API groups of OpenShift. Others in its repository are custom resources, which are stored as JSON. */

@@ -1,5 +1,5 @@
 /**
- * Writes src/core/inspection/versions/removedVersions.generated.ts: in which Kubernetes release each API version ends,
+ * Writes src/core/inspection/removedVersions.generated.ts: in which Kubernetes release each API version ends,
  * as facts.
  *
  *   npm run generate:versions -- FOLDER
@@ -12,7 +12,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-const output = fileURLToPath(new URL('../src/core/inspection/versions/removedVersions.generated.ts', import.meta.url));
+const output = fileURLToPath(new URL('../src/core/inspection/removedVersions.generated.ts', import.meta.url));
 const [source] = process.argv.slice(2);
 if (!source) {
   throw new Error('Name the folder of a clone of k8s.io/api.');

@@ -1,5 +1,5 @@
-import { isRecord } from '../core/base/isRecord';
-import type { EtcdReader } from '../core/etcd';
+import { isRecord } from '../core/base/collections';
+import type { EtcdReader } from '../core/etcd/etcdStore';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';

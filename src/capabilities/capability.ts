@@ -4,9 +4,9 @@
  */
 
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
-import type { DiagnosticFile } from '../core/diagnosis/readDiagnostics';
+import type { DiagnosticFile } from '../core/diagnosis/liveAnswer';
 import type { ReadOptions } from '../core/inspection/inspect';
-import type { AuditLog } from '../core/kubernetes/audit/auditLog';
+import type { AuditLog } from '../core/kubernetes/auditLog';
 import type { Button } from '../report/buttons';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';

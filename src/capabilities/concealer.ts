@@ -1,11 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { isRecord } from '../core/base/isRecord';
+import { isRecord } from '../core/base/collections';
+import { type ConcealedValue, concealFromAgent, fingerprint, SecretCopies } from '../core/kubernetes/concealValue';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
-import { type ConcealedValue, concealFromAgent, fingerprint } from '../core/kubernetes/secrets/fingerprints';
-import { replaceOpaque } from '../core/kubernetes/secrets/opaqueText';
-import { SecretCopies } from '../core/kubernetes/secrets/secretCopies';
-import { isSecretPath } from '../core/kubernetes/secrets/secretNames';
-import { concealInThread } from '../core/kubernetes/thread';
+import { isSecretPath, replaceOpaque } from '../core/kubernetes/secretNames';
+import { concealInThread } from '../core/kubernetes/textThread';
 import type { Button } from '../report/buttons';
 import type { ReportView } from '../report/reportView';
 

@@ -1,5 +1,5 @@
+import { withSignal } from '../core/base/concurrency';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
-import { withSignal } from '../core/etcd/abort';
 import { permittedTexts } from '../report/errors/errorSubject';
 import type { Source } from './source';
 

@@ -7,17 +7,17 @@ import type { KeyValue } from '../core/base/keyValue';
 import { prefixRange } from '../core/base/keyValue';
 import { text } from '../core/base/shape';
 import { settleAsFact } from '../core/health/healthFacts';
-import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
-import { readableRevision } from '../core/keyspace/history/oldestRevision';
+import { delimitersFrom, withoutDelimiter } from '../core/keyspace/keyPattern';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
-import { limitedReader, unitedSpans } from '../core/keyspace/limitedReader';
-import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
+import { readableRevision } from '../core/keyspace/liveHistory';
+import { limitedReader, unitedSpans } from '../core/keyspace/readableKeyspace';
+import { isEncryptedAtRest } from '../core/kubernetes/atRestLabel';
 import {
   type DescribedChange,
   type DescribeOptions,
   describeChange,
   describeDecryptedChange,
-} from '../core/kubernetes/diff/describeChange';
+} from '../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
 import { registryOfKey } from '../core/kubernetes/registryPath';
 import { quoted } from '../report/keyInput';

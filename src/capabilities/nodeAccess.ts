@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../core/diagnosis/diagnose';
-import type { NodeSetup } from '../core/nodes/nodeSetup';
-import type { MachineQuestions } from '../core/repair/goneMachines';
-import type { NodeShell } from '../core/repair/nodeShell';
+import type { NodeShell } from '../core/nodes/driver';
+import type { NodeSetup } from '../core/nodes/nodeProfile';
+import type { MachineQuestions } from '../core/repair/observedCluster';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ClusterSource, FileSource, SurvivingFiles } from './source';
 

@@ -5,9 +5,8 @@
 
 import { emptyBytes } from '../core/base/bytes';
 import { prefixRange } from '../core/base/keyValue';
-import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
-import { isInRange, reaches } from '../core/keyspace/partition';
-import { type BackupChain, listLeftOut } from '../core/snapshot/increments/backupChain';
+import { isIncompleteAt, isInRange, reaches } from '../core/keyspace/keyspaceReader';
+import { type BackupChain, listLeftOut } from '../core/snapshot/rebuildAccount';
 import type { Corruption, Source } from './source';
 
 /**

@@ -1,8 +1,8 @@
 import type { AnyCapability } from '../capabilities/capability';
 import type { ChangeControl, ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
-import { shellWord } from '../core/base/shellWord';
-import type { EtcdReader } from '../core/etcd';
+import { shellWord } from '../core/base/safeText';
+import type { EtcdReader } from '../core/etcd/etcdStore';
 import { writerKey } from '../core/etcd/writerKey';
 import { interruptedChanges } from '../core/writes/changeJournal';
 import { levelSymbols } from '../report/levels';

@@ -5,7 +5,7 @@ import type { SnapshotFile } from '../capabilities/capability';
 import type { Source } from '../capabilities/source';
 import { getOrCreate } from '../core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
-import { isElsewhere, pipeName } from '../core/base/remotePath';
+import { isElsewhere, pipeName } from '../core/base/locations';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { defaultEndpoint } from '../sources/etcdctl/givenCluster';

@@ -12,7 +12,7 @@ import { toolDefinitions } from '../agents/toolList';
 import { optionName, sourceWords } from '../capabilities/commandText';
 import type { Source } from '../capabilities/source';
 import { presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/shellWord';
+import { shellWord } from '../core/base/safeText';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';

@@ -1,16 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../core/base/collections';
-import type { FoundUser } from '../core/kubernetes/audit/auditLog';
-import type {
-  AtRestNames,
-  DescribedChange,
-  FieldChange,
-  FieldChanges,
-  FieldManager,
-  ValueChange,
-  WriteOrigin,
-} from '../core/kubernetes/diff';
-import { isCompanion, isRestart } from '../core/kubernetes/diff/fieldNames';
+import type { AtRestNames } from '../core/kubernetes/atRestLabel';
+import type { FoundUser } from '../core/kubernetes/auditLog';
+import type { DescribedChange, FieldManager, ValueChange, WriteOrigin } from '../core/kubernetes/describeChange';
+import type { FieldChange, FieldChanges } from '../core/kubernetes/fieldChanges';
+import { isCompanion, isRestart } from '../core/kubernetes/fieldChanges';
 import { nameText, numberText, shortened } from './messageText';
 
 /** The maximum number of fields that a row names. */

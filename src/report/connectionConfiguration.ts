@@ -1,4 +1,4 @@
-import type { EncryptionPolicy } from '../core/encryption/audit/policy';
+import type { EncryptionPolicy } from '../core/encryption/auditReport';
 
 export const connectionColors = ['red', 'orange', 'yellow', 'green', 'blue', 'purple'] as const;
 export type ConnectionColor = (typeof connectionColors)[number];

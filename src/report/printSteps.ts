@@ -2,12 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/shellWord';
-import { distributionOf } from '../core/nodes/distributions';
-import { check } from '../core/nodes/drivers/driver';
-import { isLocalStep, writeCommands, writeScript } from '../core/nodes/nodeScript';
-import type { NodeSetup } from '../core/nodes/nodeSetup';
-import type { NodeStep } from '../core/nodes/nodeStep';
+import { shellWord } from '../core/base/safeText';
+import { distributionOf, isLocalStep, writeCommands, writeScript } from '../core/nodes/distributions';
+import { check } from '../core/nodes/driver';
+import type { NodeSetup, NodeStep } from '../core/nodes/nodeProfile';
 import { shortened } from './messageText';
 import { describeNodeStep } from './nodeStepTexts';
 

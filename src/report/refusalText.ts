@@ -3,7 +3,7 @@
  * after its path.
  */
 import * as l10n from '@vscode/l10n';
-import type { FormatName, Refusal, UncheckedReason } from '../core/kubernetes/validation';
+import type { FormatName, Refusal, UncheckedReason } from '../core/kubernetes/refusal';
 import { firstNames, nameText, numberText, quotedText, shortened } from './messageText';
 
 const maxListed = 12;

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../core/base/collections';
 import { leaseText } from '../core/base/keyValue';
-import { visible } from '../core/base/visible';
+import { visible } from '../core/base/safeText';
 import type {
   ChangeTimeline,
   PathStep,
@@ -13,7 +13,7 @@ import type {
   TimelineLine,
   TimelineObject,
   TimelineProblem,
-} from '../core/inspection/whatChanged/changeTimeline';
+} from '../core/inspection/changeTimeline';
 import { keyText } from '../core/keyspace/keyText';
 import { changeWords, userWords } from './changeWords';
 import { kindText } from './kindText';

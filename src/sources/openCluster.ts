@@ -34,7 +34,7 @@ export async function openClusterSource(
     isReadOnly,
   }: ClusterOpening = {},
 ): Promise<ClusterSource & Pick<OpenedConnection, 'close'>> {
-  const { openEtcd } = await import('../core/etcd');
+  const { openEtcd } = await import('../core/etcd/openEtcd');
   const open = createOpenConnection({
     openEtcd: options => openEtcd({ ...options, readOnly: isReadOnly || options.readOnly }),
     secrets: { get: async (_, kind) => (kind === 'password' ? password : passphrase), remember: () => undefined },

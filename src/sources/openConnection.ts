@@ -1,9 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '../capabilities/source';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
-import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
-import { collectMembers } from '../core/health/members/collectMembers';
-import { type ClusterCondition, conditionOf } from '../core/health/members/quorum';
+import type { TlsOptions } from '../core/etcd/clusterTypes';
+import type { EtcdStore, Timeouts } from '../core/etcd/etcdStore';
+import type { EtcdOptions } from '../core/etcd/openEtcd';
+import { collectMembers } from '../core/health/collectMembers';
+import { type ClusterCondition, conditionOf } from '../core/health/memberState';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import { readPemFile } from './readPemFile';

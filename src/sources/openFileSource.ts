@@ -8,8 +8,8 @@ import {
   snapshotSource,
   walSource,
 } from '../capabilities/source';
-import type { SnapshotStore } from '../core/snapshot';
-import { readFormat } from '../core/snapshot/archive/unpacking';
+import type { SnapshotStore } from '../core/snapshot/openSnapshot';
+import { readFormat } from '../core/snapshot/unpacking';
 import type { ConnectionConfiguration, LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
 import type { FileOpening } from './files/fileOpening';

@@ -5,7 +5,7 @@ const maxProbeTime = 1500;
 
 /** Returns true if this machine does not trust the CA of the servers. The probe sends no credentials. */
 export async function hasPrivateAuthority(endpoints: readonly string[]): Promise<boolean> {
-  const { openEtcd } = await import('../core/etcd');
+  const { openEtcd } = await import('../core/etcd/openEtcd');
   try {
     (await openEtcd({ endpoints, signal: AbortSignal.timeout(maxProbeTime) })).close();
     return false;

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { WriteHazards } from '../../src/capabilities/values/writeHazards';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../src/core/etcd';
-import { placesOf } from '../../src/core/kubernetes/references/objectKinds';
-import { knownKinds } from '../../src/core/kubernetes/schema/schema';
+import type { EtcdStore } from '../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../src/core/etcd/openEtcd';
+import { placesOf } from '../../src/core/kubernetes/objectKinds';
+import { knownKinds } from '../../src/core/kubernetes/schema';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import type { AnyObject } from '../support/recordedIncidents';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { openEtcd } from '../../src/core/etcd';
+import { openEtcd } from '../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { showDeleted } from './support/history';
 import { useWorkbench } from './support/journey';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { openEtcd } from '../../src/core/etcd';
-import { lastApplied } from '../../src/core/kubernetes/secrets/shownValue';
+import { openEtcd } from '../../src/core/etcd/openEtcd';
+import { lastApplied } from '../../src/core/kubernetes/shownValue';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';

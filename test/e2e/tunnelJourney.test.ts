@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { delimiter, join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { openEtcd } from '../../src/core/etcd';
+import { openEtcd } from '../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
 import { orSkip } from '../support/reach/debianPrograms';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { keyText } from '../../src/core/keyspace/keyText';
-import { isEncryptedAtRest } from '../../src/core/kubernetes/atRest/atRestNames';
+import { isEncryptedAtRest } from '../../src/core/kubernetes/atRestLabel';
 import { commands } from '../../src/manifest/commands';
 import { settings, views } from '../../src/manifest/ids';
 import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';

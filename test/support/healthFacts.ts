@@ -1,10 +1,11 @@
 /** Fact sheets of clusters that are well, to be changed where a test wants trouble. */
 
-import { evaluateHealth } from '../../src/core/health/evaluateHealth';
+import type { CheckId } from '../../src/core/health/checkHealth';
+import { evaluateHealth } from '../../src/core/health/checkHealth';
+import type { CheckStatus } from '../../src/core/health/checkResult';
 import type { HealthFacts, MemberFacts, Problem } from '../../src/core/health/healthFacts';
-import type { CheckId, CheckStatus } from '../../src/core/health/healthReport';
-import { quorumOf } from '../../src/core/health/members/quorum';
-import type { Histogram, MemberMetrics } from '../../src/core/health/metrics/memberMetrics';
+import type { Histogram, MemberMetrics } from '../../src/core/health/memberMetrics';
+import { quorumOf } from '../../src/core/health/memberState';
 
 export const takenAt = Date.parse('2026-11-21T03:00:00Z');
 const day = 24 * 60 * 60 * 1000;

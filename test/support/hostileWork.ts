@@ -9,68 +9,53 @@ import { positionOfByte } from '../../src/capabilities/values/encodeDocument';
 import { keepLineEndings } from '../../src/capabilities/values/lineEndings';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { describeError, isEtcdscopeError } from '../../src/core/base/errors';
-import { readPastedOutput } from '../../src/core/diagnosis/files/pastedOutput';
-import { readSettings } from '../../src/core/diagnosis/files/settingsFile';
-import { LogReader } from '../../src/core/diagnosis/logs/logReader';
-import { parseEncryptionConfiguration } from '../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { parseAtRest } from '../../src/core/encryption/envelope/parseAtRest';
+import { readPastedOutput } from '../../src/core/diagnosis/internal/files/pastedOutput';
+import { LogReader } from '../../src/core/diagnosis/internal/logs/logReader';
+import { readSettings } from '../../src/core/diagnosis/memberFiles';
+import { parseEncryptionConfiguration } from '../../src/core/encryption/configurationText';
+import { parseAtRest } from '../../src/core/encryption/parseAtRest';
 import { parseEndpoints } from '../../src/core/etcd/endpoint';
-import { checkTlsMaterial } from '../../src/core/etcd/tlsMaterial';
-import { translateWords } from '../../src/core/etcd/translateError';
-import { readMemberMetrics } from '../../src/core/health/metrics/readMemberMetrics';
-import { hostNamesIn } from '../../src/core/keyspace/compare/hostNames';
-import { keyFromPath, maxDocumentKey, pathFromKey } from '../../src/core/keyspace/keyPath';
+import { checkTlsMaterial } from '../../src/core/etcd/internal/tlsMaterial';
+import { translateWords } from '../../src/core/etcd/internal/translateError';
+import { readMemberMetrics } from '../../src/core/health/readMetrics';
+import { hostNamesIn } from '../../src/core/keyspace/compareKeyspaces';
 import { keyPattern } from '../../src/core/keyspace/keyPattern';
-import { keyText } from '../../src/core/keyspace/keyText';
-import { cutAfterFirst } from '../../src/core/keyspace/partition';
-import {
-  decodeValue,
-  decodeValueMetadata,
-  describeChange,
-  encodeEdit,
-  encodeNew,
-  type JsonObject,
-  renderJson,
-  renderYaml,
-  textOfBytes,
-  unpackValue,
-} from '../../src/core/kubernetes';
-import { fieldHistory } from '../../src/core/kubernetes/blame/fieldHistory';
-import { leafPaths } from '../../src/core/kubernetes/blame/fieldPaths';
-import { objectState } from '../../src/core/kubernetes/blame/objectState';
-import { isEditableAsText } from '../../src/core/kubernetes/dataEntries';
-import { ObjectText, unquoted } from '../../src/core/kubernetes/editing/objectText';
-import { cursorAt } from '../../src/core/kubernetes/editing/proposals';
-import { textOfMessagePack } from '../../src/core/kubernetes/encode/messagePack';
-import { packedTextsOf } from '../../src/core/kubernetes/layers/packedTexts';
-import { textOfMessage } from '../../src/core/kubernetes/messages/messageDocument';
-import { fitOf } from '../../src/core/kubernetes/messages/messageFit';
-import { registryOf } from '../../src/core/kubernetes/messages/messageRegistry';
-import { formatOneLineJson } from '../../src/core/kubernetes/plainJson/formatJson';
-import { mergeJson } from '../../src/core/kubernetes/plainJson/mergeJson';
-import { findReferences } from '../../src/core/kubernetes/references/findReferences';
+import { cutAfterFirst } from '../../src/core/keyspace/keyspaceReader';
+import { keyFromPath, keyText, maxDocumentKey, pathFromKey } from '../../src/core/keyspace/keyText';
+import { decodeValue, decodeValueMetadata } from '../../src/core/kubernetes/decodeValue';
+import { describeChange } from '../../src/core/kubernetes/describeChange';
+import { fieldHistory, leafPaths, objectState } from '../../src/core/kubernetes/fieldBlame';
+import { ObjectText, outlineOfText, unquoted } from '../../src/core/kubernetes/fieldShapes';
+import { findBrokenText } from '../../src/core/kubernetes/findBrokenText';
+import { encodeEdit, encodeNew } from '../../src/core/kubernetes/internal/encode/encodeEdit';
+import { packedTextsOf } from '../../src/core/kubernetes/internal/layers/packedTexts';
+import { formatOneLineJson } from '../../src/core/kubernetes/internal/plainJson/formatJson';
+import { mergeJson } from '../../src/core/kubernetes/internal/plainJson/mergeJson';
+import { findReferences } from '../../src/core/kubernetes/internal/references/findReferences';
+import { matchValues } from '../../src/core/kubernetes/internal/search/matchValues';
+import type { JsonObject } from '../../src/core/kubernetes/json';
+import { textOfMessage } from '../../src/core/kubernetes/messageDocument';
+import { textOfMessagePack } from '../../src/core/kubernetes/messagePack';
+import { fitOf, registryOf } from '../../src/core/kubernetes/messageType';
+import { guessLanguage, textOfBytes } from '../../src/core/kubernetes/notation';
+import { isEditableAsText } from '../../src/core/kubernetes/objectParts';
+import { cursorAt } from '../../src/core/kubernetes/proposals';
 import { describeStoredKey } from '../../src/core/kubernetes/registryObjects';
 import { describeRegistryKey, registryPrefixes } from '../../src/core/kubernetes/registryPath';
-import { copiedNames } from '../../src/core/kubernetes/search/copiedNames';
-import { matchValues } from '../../src/core/kubernetes/search/matchValues';
-import { credentialsIn } from '../../src/core/kubernetes/secrets/credentials';
-import { replaceOpaque } from '../../src/core/kubernetes/secrets/opaqueText';
-import { isSecretName } from '../../src/core/kubernetes/secrets/secretNames';
-import { isSecretText } from '../../src/core/kubernetes/secrets/secretText';
-import { shownMessage } from '../../src/core/kubernetes/secrets/shownValue';
-import { findBrokenText } from '../../src/core/kubernetes/text/findBrokenText';
-import { guessLanguage } from '../../src/core/kubernetes/text/guessLanguage';
-import { outlineOfText } from '../../src/core/kubernetes/text/outlineOfText';
-import { maxAtOnce, maxRenderedAtOnce } from '../../src/core/kubernetes/thread';
-import { refusedFlags } from '../../src/core/operations/etcdUpgrade/etcdFlags';
-import { eventsIn } from '../../src/core/snapshot/increments/incrementEvents';
-import { UsersAndRoles } from '../../src/core/snapshot/rebuild/usersAndRoles';
-import { SmallMessage } from '../../src/core/snapshot/smallMessages';
-import { LogRecords } from '../../src/core/snapshot/wal/logRecords';
-import { RequestReader } from '../../src/core/snapshot/wal/requestReader';
-import { linksOf } from '../../src/core/writes/restoration/objectLinks';
-import { replaceUids } from '../../src/core/writes/restoration/replaceUids';
-import { areSameExceptUids } from '../../src/core/writes/restoration/sameExceptUids';
+import { renderJson, renderYaml } from '../../src/core/kubernetes/renderValue';
+import { credentialsIn, isSecretName, replaceOpaque } from '../../src/core/kubernetes/secretNames';
+import { isSecretText, shownMessage } from '../../src/core/kubernetes/shownValue';
+import { copiedNames, maxAtOnce, maxRenderedAtOnce } from '../../src/core/kubernetes/textThread';
+import { unpackValue } from '../../src/core/kubernetes/unpackValue';
+import { refusedFlags } from '../../src/core/operations/checkEtcdUpgrade';
+import { eventsIn } from '../../src/core/snapshot/internal/increments/incrementEvents';
+import { UsersAndRoles } from '../../src/core/snapshot/internal/rebuild/usersAndRoles';
+import { SmallMessage } from '../../src/core/snapshot/internal/smallMessages';
+import { LogRecords } from '../../src/core/snapshot/internal/wal/logRecords';
+import { RequestReader } from '../../src/core/snapshot/internal/wal/requestReader';
+import { replaceUids } from '../../src/core/writes/internal/restoration/replaceUids';
+import { linksOf } from '../../src/core/writes/objectIdentities';
+import { areSameExceptUids } from '../../src/core/writes/restoration';
 import { keyFromInput } from '../../src/report/keyInput';
 import { markdownCode, markdownCodeBlock, markdownText } from '../../src/report/writers/markdownText';
 import { terminalWidth } from '../../src/report/writers/terminalWidth';

@@ -4,10 +4,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { KeyValue, RangeRequest, RangeResult } from '../../src/core/base/keyValue';
-import type { Write, WriteHistory, WriteSpan } from '../../src/core/keyspace/history/writeHistory';
-import { isInRange } from '../../src/core/keyspace/partition';
-import { decodeValue, encodeEdit } from '../../src/core/kubernetes';
-import { openWriteAheadLog, type WriteAheadLog } from '../../src/core/snapshot';
+import { isInRange } from '../../src/core/keyspace/keyspaceReader';
+import type { Write, WriteHistory, WriteSpan } from '../../src/core/keyspace/writeHistory';
+import { decodeValue } from '../../src/core/kubernetes/decodeValue';
+import { encodeEdit } from '../../src/core/kubernetes/internal/encode/encodeEdit';
+import { openWriteAheadLog, type WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
 import { repositoryRoot } from './repositoryRoot';
 
 export async function withIncident<T>(

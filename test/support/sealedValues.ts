@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConnectionVaults } from '../../src/capabilities/encryption/atRest/connectionVaults';
-import { parseEncryptionConfiguration } from '../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../src/core/encryption/sealAtRest';
+import { encryptAtRest } from '../../src/core/encryption/atRestCiphers';
+import { parseEncryptionConfiguration } from '../../src/core/encryption/configurationText';
 import type { Connection } from '../../src/vscode/shared/connections/connection';
 
 export interface SealedValues {

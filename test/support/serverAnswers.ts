@@ -2,8 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import type { JsonObject, JsonValue } from '../../src/core/kubernetes';
-import type { FieldPath } from '../../src/core/kubernetes/json';
+import type { FieldPath, JsonObject, JsonValue } from '../../src/core/kubernetes/json';
 import { repositoryRoot } from './repositoryRoot';
 
 export interface AnsweredEdit {

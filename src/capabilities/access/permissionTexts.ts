@@ -2,8 +2,9 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
 import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
-import type { Access, KeyPermission } from '../../core/etcd';
-import { delimitersFrom } from '../../core/keyspace/delimiters';
+import type { Access } from '../../core/etcd/clusterTypes';
+import { delimitersFrom } from '../../core/keyspace/keyPattern';
+import type { KeyPermission } from '../../core/keyspace/readableKeyspace';
 import { quoted } from '../../report/keyInput';
 import { firstNames, shortened } from '../../report/messageText';
 import type { ClusterSource } from '../source';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Freshness, PollReason } from '../../core/etcd/live/liveRows';
+import type { Freshness, PollReason } from '../../core/etcd/liveRows';
 import { errorSummary } from '../../report/errors/errorSentences';
 import { durationText } from '../../report/messageText';
 

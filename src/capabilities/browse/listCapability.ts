@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes } from '../../core/base/bytes';
 import type { ShapeType } from '../../core/base/shape';
-import { countKeys } from '../../core/keyspace/countKeys';
+import type { LevelChild, LevelCursor } from '../../core/keyspace/keyReads';
+import { countKeys } from '../../core/keyspace/keyReads';
 import { keyText } from '../../core/keyspace/keyText';
-import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
 import { walkKeys } from '../../core/keyspace/walkKeys';
-import { usualDirectories } from '../../core/kubernetes/usualDirectories';
+import { usualDirectories } from '../../core/kubernetes/registryPath';
 import { buildTable } from '../../report/buildTable';
 import { keyFromInput, noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';

@@ -3,23 +3,23 @@
 import { bytesFromText } from '../../core/base/bytes';
 import { throwUnless } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
+import type { ValueWork } from '../../core/inspection/inspect';
 import {
   type CellMaker,
   type CellSettings,
   cellsTask,
   createCellMaker,
   type ObjectCells,
-} from '../../core/inspection/objectCells';
-import type { ValueWork } from '../../core/inspection/threads/valueMapper';
-import { orderTask } from '../../core/inspection/threads/valueTask';
+  orderTask,
+} from '../../core/inspection/valueTasks';
+import { readKey } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
-import { readKey } from '../../core/keyspace/readKey';
-import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
+import { isEncryptedAtRest } from '../../core/kubernetes/atRestLabel';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import type { JsonValue } from '../../core/kubernetes/json';
+import { findBuiltInTable } from '../../core/kubernetes/kubectlTables';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
-import { findBuiltInTable } from '../../core/kubernetes/tables/builtInTables';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 import { definitions } from '../search/resourceDirectories';

@@ -1,11 +1,11 @@
 /** Prints a table, and then a line for each change, as `kubectl get --watch` does. */
 
 import * as l10n from '@vscode/l10n';
+import { onAbort } from '../../core/base/concurrency';
 import { EtcdscopeError } from '../../core/base/errors';
-import { onAbort } from '../../core/base/onAbort';
-import { endsConnection } from '../../core/etcd/live/followSpans';
-import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/live/liveRows';
-import type { ObjectCells } from '../../core/inspection/objectCells';
+import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/liveRows';
+import { endsConnection } from '../../core/etcd/watchKeys';
+import type { ObjectCells } from '../../core/inspection/valueTasks';
 import type { RunContext } from '../capability';
 import { utcTimeText } from '../history/timeSpanTexts';
 import { currentStore, type Source } from '../source';

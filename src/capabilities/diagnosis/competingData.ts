@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../core/base/collections';
-import { shellWord } from '../../core/base/shellWord';
+import { shellWord } from '../../core/base/safeText';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import type { Member } from '../../core/diagnosis/knownMember';
 

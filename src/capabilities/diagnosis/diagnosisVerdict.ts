@@ -1,12 +1,11 @@
 /** Decides the headline of a diagnosis, and whether it ends a script with a failure. */
 
 import * as l10n from '@vscode/l10n';
-import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
+import { areCompared, type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { second } from '../../core/diagnosis/evidence';
 import type { Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import { areCompared } from '../../core/diagnosis/membership';
-import { countOf } from '../../core/health/metrics/histogram';
+import { countOf } from '../../core/health/memberMetrics';
 import { millisecondsText, numberText } from '../../report/messageText';
 import { goodIfSeen, type Verdict } from '../../report/verdict';
 import { wordsOf } from './causeText';

@@ -1,12 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
-import {
-  type DataDirectory,
-  type DirectoryProblem,
-  newestOf,
-  preventsStart,
-} from '../../core/diagnosis/files/dataDirectory';
-import { witnessOfRemoval } from '../../core/diagnosis/rules/startRules';
+import { witnessOfRemoval } from '../../core/diagnosis/finding';
+import { type DataDirectory, type DirectoryProblem, newestOf, preventsStart } from '../../core/diagnosis/memberFiles';
 import { keysText, nameText, numberText, shortened } from '../../report/messageText';
 import type { ReportFinding, ReportSection } from '../../report/reportView';
 

@@ -2,8 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import { currentRun } from '../../core/diagnosis/clusterPicture';
-import type { CodeArea } from '../../core/diagnosis/logs/codeAreas';
-import { findVersion } from '../../core/diagnosis/rules/releaseRules';
+import type { CodeArea } from '../../core/diagnosis/evidence';
+import { findVersion } from '../../core/diagnosis/finding';
 import { shortened } from '../../report/messageText';
 import { advisoryTexts } from '../health/checks/texts/consistencyTexts';
 import type { CauseText, Words } from './causeText';

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import { hour } from '../../core/diagnosis/evidence';
-import { endOf, faultsOf, lastOf, type Run } from '../../core/diagnosis/logs/run';
+import { endOf, faultsOf, lastOf, type Run } from '../../core/diagnosis/memberRun';
 import { nameText, textLanguage } from '../../report/messageText';
 import type { LaneState, ReportLanes } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';

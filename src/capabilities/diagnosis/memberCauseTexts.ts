@@ -1,18 +1,15 @@
 /** Causes in the data of a member, and in who the members are. */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../core/base/shellWord';
-import { currentRun } from '../../core/diagnosis/clusterPicture';
-import { inferSetup } from '../../core/diagnosis/inferSetup';
+import { shellWord } from '../../core/base/safeText';
+import { areOutvoted, currentRun } from '../../core/diagnosis/clusterPicture';
+import { inferSetup } from '../../core/diagnosis/diagnose';
+import { defaultPeerUrl, findVersion } from '../../core/diagnosis/finding';
 import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
-import { endOf } from '../../core/diagnosis/logs/run';
-import { areOutvoted } from '../../core/diagnosis/membership';
-import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
-import { findVersion } from '../../core/diagnosis/rules/releaseRules';
+import { endOf } from '../../core/diagnosis/memberRun';
 import { distributionOf } from '../../core/nodes/distributions';
-import { formatInitialCluster } from '../../core/nodes/nodeSetup';
-import { type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
-import { joinExisting, planJoin } from '../../core/nodes/planRejoin';
+import { joinExisting, planJoin } from '../../core/nodes/driver';
+import { formatInitialCluster, type NodeStep, stepsOn } from '../../core/nodes/nodeProfile';
 import { shortened } from '../../report/messageText';
 import { comment } from '../../report/printSteps';
 import { forceNewClusterAdvice } from '../../report/quorumText';

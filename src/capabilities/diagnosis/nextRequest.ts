@@ -2,18 +2,17 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { isLoopback } from '../../core/base/loopback';
-import { shellWord } from '../../core/base/shellWord';
+import { shellWord } from '../../core/base/safeText';
+import { isLoopback } from '../../core/base/thisMachine';
 import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
+import { inferSetup } from '../../core/diagnosis/diagnose';
+import type { CodeArea } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
-import type { CodeArea } from '../../core/diagnosis/logs/codeAreas';
-import { maxExcerptLines, type Run } from '../../core/diagnosis/logs/run';
+import { maxExcerptLines, type Run } from '../../core/diagnosis/memberRun';
 import { distributionOf } from '../../core/nodes/distributions';
-import { blanks } from '../../core/nodes/nodeSetup';
-import { hostOf } from '../../core/nodes/urlParts';
+import { blanks, hostOf } from '../../core/nodes/nodeProfile';
 import { namesOfMembers, writeClusterCommand } from './remedies';
 
 export interface NextRequest {

@@ -1,9 +1,9 @@
 /** Causes in what starts etcd on a node. */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../core/base/shellWord';
-import { manifests } from '../../core/nodes/drivers/controlPlaneSteps';
-import { stepsOn } from '../../core/nodes/nodeStep';
+import { shellWord } from '../../core/base/safeText';
+import { manifests } from '../../core/nodes/driver';
+import { stepsOn } from '../../core/nodes/nodeProfile';
 import type { CauseText, Words } from './causeText';
 import { programText } from './programTexts';
 import { othersAreNewer, rejoin } from './remedies';

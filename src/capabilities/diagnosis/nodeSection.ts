@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Member } from '../../core/diagnosis/knownMember';
-import type { MemberState } from '../../core/health/members/memberState';
+import type { MemberState } from '../../core/health/memberState';
 import { distributions } from '../../core/nodes/distributions';
 import { buildTable } from '../../report/buildTable';
 import { describeMemberState } from '../../report/memberStateText';

@@ -3,9 +3,9 @@
 import * as l10n from '@vscode/l10n';
 import { hasYear, minute, second } from '../../core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import type { Period } from '../../core/diagnosis/logs/run';
-import { mergedSpans } from '../../core/diagnosis/logs/runRecorder';
-import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
+import type { UnreadReason } from '../../core/diagnosis/liveAnswer';
+import type { Period } from '../../core/diagnosis/memberRun';
+import { mergedSpans } from '../../core/diagnosis/memberRun';
 import { distributionOf } from '../../core/nodes/distributions';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';

@@ -5,7 +5,7 @@ import { presentItems } from '../../core/base/collections';
 import { hasCode } from '../../core/base/errors';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { type Evidence, factIn } from '../../core/diagnosis/evidence';
-import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
+import type { UnreadReason } from '../../core/diagnosis/liveAnswer';
 import { plainSentence } from '../../report/errors/plainSentence';
 import { andMore, numberText, withoutControls } from '../../report/messageText';
 import type { ReportSection } from '../../report/reportView';

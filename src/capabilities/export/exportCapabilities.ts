@@ -1,15 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
-import { replacePrivateFile } from '../../core/base/partialFiles';
+import { replacePrivateFile } from '../../core/base/ownFiles';
 import type { ShapeType } from '../../core/base/shape';
-import { exportFolder } from '../../core/inspection/exportFolder';
-import { type ExportFormat, type ExportOptions, exportEnd, exportKeys } from '../../core/inspection/exportKeys';
+import {
+  type ExportFormat,
+  type ExportOptions,
+  exportEnd,
+  exportFolder,
+  exportKeys,
+} from '../../core/inspection/exportKeys';
 import type { InspectionProgress } from '../../core/inspection/inspect';
-import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
-import type { HeldStates } from '../../core/keyspace/history/heldStates';
+import { countKeys, currentRevision, readPast } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readPast } from '../../core/keyspace/readKey';
+import type { HeldStates } from '../../core/keyspace/writeHistory';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';

@@ -1,7 +1,7 @@
 /** Adds the users of an audit log to writes, for histories, blame and deletions. */
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../core/base/collections';
-import { type FoundUser, findUser, idOfEntry, idsOfKey, type SoughtWrite } from '../../core/kubernetes/audit/auditLog';
+import { type FoundUser, findUser, idOfEntry, idsOfKey, type SoughtWrite } from '../../core/kubernetes/auditLog';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { RunContext } from '../capability';
 

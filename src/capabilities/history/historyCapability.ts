@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import type { ShapeType } from '../../core/base/shape';
-import type { HistoryEnd } from '../../core/keyspace/history/liveHistory';
-import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import { readKey } from '../../core/keyspace/keyReads';
 import { keyText } from '../../core/keyspace/keyText';
-import { readKey } from '../../core/keyspace/readKey';
-import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
-import type { describeChange } from '../../core/kubernetes/diff/describeChange';
+import type { HistoryEnd } from '../../core/keyspace/liveHistory';
+import type { TimeSpan } from '../../core/keyspace/revisionClock';
+import type { FoundUser } from '../../core/kubernetes/auditLog';
+import type { describeChange } from '../../core/kubernetes/describeChange';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { buildTable, type TableColumn } from '../../report/buildTable';
 import { about, type ButtonAbout, type RefineButton } from '../../report/buttons';

@@ -1,6 +1,6 @@
 import type { CallOptions } from '../../core/base/keyValue';
-import { oldestRevision } from '../../core/keyspace/history/oldestRevision';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { oldestRevision } from '../../core/keyspace/liveHistory';
 import { timeOfRevision } from './revisionTimes';
 import { revisionAndTime } from './timeSpanTexts';
 

@@ -5,8 +5,8 @@
  */
 import { bytesFromText } from '../../core/base/bytes';
 import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
-import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
+import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { timeAt } from '../../core/kubernetes/json';
 import { registryPrefixes } from '../../core/kubernetes/registryPath';

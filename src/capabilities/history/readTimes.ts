@@ -1,7 +1,7 @@
 import { throwIfAborted } from '../../core/base/errors';
-import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { maxCreationDelay } from '../../core/kubernetes/diff/writeOrigin';
+import type { TimeSpan } from '../../core/keyspace/revisionClock';
+import { maxCreationDelay } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type AuditContext, usersOf } from './auditUsers';
 import { changedFields, followsGap, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';

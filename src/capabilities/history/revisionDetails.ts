@@ -1,9 +1,8 @@
 import { throwIfAborted } from '../../core/base/errors';
+import { readPast } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readPast } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
-import { writeOrigin } from '../../core/kubernetes/diff/writeOrigin';
+import { describeChange, describeDecryptedChange, writeOrigin } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../../core/base/keyValue';
-import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
-import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
-import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
-import type { FieldChange, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
-import { isCompanion } from '../../core/kubernetes/diff/fieldNames';
+import type { KeyRevision } from '../../core/keyspace/liveHistory';
+import type { TimeSpan } from '../../core/keyspace/revisionClock';
+import type { FoundUser } from '../../core/kubernetes/auditLog';
+import type { ValueChange, WriteOrigin } from '../../core/kubernetes/describeChange';
+import type { FieldChange } from '../../core/kubernetes/fieldChanges';
+import { isCompanion } from '../../core/kubernetes/fieldChanges';
 import { changeWords, withoutCompanions } from '../../report/changeWords';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 

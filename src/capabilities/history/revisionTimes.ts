@@ -6,9 +6,9 @@
 
 import { throwIfAborted, throwUnless } from '../../core/base/errors';
 import type { CallOptions } from '../../core/base/keyValue';
-import { currentRevision } from '../../core/keyspace/countKeys';
-import type { PastRevision, TimeSpan } from '../../core/keyspace/history/revisionClock';
+import { currentRevision } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { PastRevision, TimeSpan } from '../../core/keyspace/revisionClock';
 import { hasLeases, readLeaseSpan } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */

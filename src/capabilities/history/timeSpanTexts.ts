@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import { numberText, textLanguage } from '../../report/messageText';
 import { dateTimeText, timeText } from '../../report/timeText';
 

@@ -4,7 +4,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { AppliedChange } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
 import type { ChangePlan } from '../../core/writes/changePlan';
-import { continueChanges } from '../../core/writes/continueChanges';
+import { continueChanges } from '../../core/writes/moveKeys';
 import { keysText, numberText } from '../../report/messageText';
 import type { ApplyContext, ChangeOutcome, ClusterChange } from '../clusterChange';
 import { type ChangedCluster, withReason } from './changedCluster';

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
-import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
+import type { DescribedChange } from '../../core/kubernetes/describeChange';
 import {
   describeRegistryKey,
   type EtcdPrefixes,

@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
-import { readRegularFile } from '../../core/base/regularFile';
+import { findUtf16, readRegularFile, toUtf8 } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
-import { findUtf16, toUtf8 } from '../../core/base/textFile';
 import { marksIncomplete } from '../../core/inspection/exportKeys';
-import { readKeyRecord } from '../../core/keyspace/keyRecord';
+import { readKeyRecord } from '../../core/keyspace/keyReads';
 import type { DesiredKey } from '../../core/writes/changePlan';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';

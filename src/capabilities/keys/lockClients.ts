@@ -4,15 +4,15 @@
 
 import * as l10n from '@vscode/l10n';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
+import { Limiter } from '../../core/base/concurrency';
 import { throwUnless } from '../../core/base/errors';
 import { type CallOptions, type KeyValue, leaseText } from '../../core/base/keyValue';
-import { Limiter } from '../../core/base/limiter';
-import type { EtcdReader } from '../../core/etcd/etcdReader';
+import type { EtcdReader } from '../../core/etcd/etcdStore';
 import type { Lease } from '../../core/etcd/leases';
 import { keyText } from '../../core/keyspace/keyText';
 import { findLocks, isElection, type Lock } from '../../core/keyspace/locks';
-import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
-import { holdsCredential, namesSecret } from '../../core/kubernetes/secrets/shownValue';
+import { isSecretByName } from '../../core/kubernetes/secretNames';
+import { holdsCredential, namesSecret } from '../../core/kubernetes/shownValue';
 import { numberText, shortened } from '../../report/messageText';
 import type { Source } from '../source';
 

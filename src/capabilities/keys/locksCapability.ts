@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
-import { currentRevision } from '../../core/keyspace/countKeys';
+import { currentRevision } from '../../core/keyspace/keyReads';
 import { keyText } from '../../core/keyspace/keyText';
 import { buildTable } from '../../report/buildTable';
 import { prefixFromInput } from '../../report/keyInput';

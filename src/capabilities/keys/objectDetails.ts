@@ -1,14 +1,12 @@
 import { textFromBytes } from '../../core/base/bytes';
 import type { KeyValue } from '../../core/base/keyValue';
-import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
-import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
-import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
+import { isReadableAtRest } from '../../core/kubernetes/atRestLabel';
+import { corruptedObjectAt, decodeValue, decodeValueMetadata, looksCutOff } from '../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../core/kubernetes/json';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/kubectlTables';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
-import { isSecretText } from '../../core/kubernetes/secrets/secretText';
-import { wholeObject } from '../../core/kubernetes/secrets/shownValue';
-import { decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
-import type { ObjectSummary } from '../../core/kubernetes/tables/tableLayout';
+import { isSecretText, wholeObject } from '../../core/kubernetes/shownValue';
+import type { ObjectSummary } from '../../core/kubernetes/tableLayout';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../encryption/atRest/atRestValues';
 

@@ -6,12 +6,12 @@ import type { KeyValue } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '../../core/kubernetes/registryPath';
-import { pagesBelow, readPages } from '../../core/writes/changePages';
-import { readTogether } from '../../core/writes/changePlan';
-import { type CopyRewrite, type MoveRequest, obstacleTo } from '../../core/writes/moveKeys';
-import type { RestorationPlan } from '../../core/writes/restoration/restoration';
-import { readStates } from '../../core/writes/restoration/usableStates';
-import type { Rewrite, RewriteRequest } from '../../core/writes/rewriteValues';
+import type { MoveRequest } from '../../core/writes/changeJournal';
+import { pagesBelow, readPages, readTogether } from '../../core/writes/changePlan';
+import type { Rewrite, RewriteRequest } from '../../core/writes/moveKeys';
+import { type CopyRewrite, obstacleTo } from '../../core/writes/moveKeys';
+import { readStates } from '../../core/writes/objectIdentities';
+import type { RestorationPlan } from '../../core/writes/restoration';
 import type { CheckedWrite } from '../values/writeHazards';
 import type { UndoableWrite } from './undoableWrite';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { yieldIfDue } from '../../core/base/concurrency';
 import type { KeyValue } from '../../core/base/keyValue';
-import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../core/writes/applyChanges';
 import { firstNames, nameText } from '../../report/messageText';

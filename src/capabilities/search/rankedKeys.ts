@@ -1,8 +1,7 @@
+import { yieldIfDue } from '../../core/base/concurrency';
 import { prefixRange } from '../../core/base/keyValue';
-import { yieldIfDue } from '../../core/base/yieldIfDue';
-import type { CachedPage } from '../../core/keyspace/cache/cachedPage';
-import type { CachedReading } from '../../core/keyspace/cache/keyCache';
-import { clipped } from '../../core/keyspace/cache/readCached';
+import type { CachedPage, CachedReading } from '../../core/keyspace/keyCache';
+import { clipped } from '../../core/keyspace/readCached';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
 

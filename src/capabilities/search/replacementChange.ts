@@ -3,7 +3,7 @@ import { type CallOptions, prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { AppliedChange } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
-import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '../../core/writes/rewriteValues';
+import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '../../core/writes/moveKeys';
 import { keysText, numberText } from '../../report/messageText';
 import type { ApplyContext } from '../clusterChange';
 import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../clusterChange';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ValuesProgress } from '../../core/inspection/search/searchValues';
+import type { ValuesProgress } from '../../core/inspection/searchValues';
 import { quoted } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 

@@ -4,9 +4,9 @@ import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes'
 import { getOrCreate } from '../../core/base/collections';
 import { throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
-import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
+import { delimitersFrom, parentOf } from '../../core/keyspace/keyPattern';
+import { readKey } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readKey } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { isJsonObject, type JsonObject, objectsAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';

@@ -1,10 +1,11 @@
-import type { DecodedValue, Notation } from '../../core/kubernetes';
-import { corruptedObjectAt } from '../../core/kubernetes/corruption';
-import { hasWrongFieldType } from '../../core/kubernetes/fieldTypes';
-import type { MessageType } from '../../core/kubernetes/messages/messageType';
-import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
+import type { DecodedValue } from '../../core/kubernetes/decodedValue';
+import { corruptedObjectAt } from '../../core/kubernetes/decodeValue';
+import type { MessageType } from '../../core/kubernetes/messageType';
+import type { Notation } from '../../core/kubernetes/notation';
+import { kindOfResource } from '../../core/kubernetes/objectKinds';
+import { hasWrongFieldType } from '../../core/kubernetes/objectParts';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { isHelmConfigMap } from '../../core/kubernetes/secrets/secretContent';
+import { isHelmConfigMap } from '../../core/kubernetes/secretNames';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB

@@ -3,21 +3,19 @@
 import { randomUUID } from 'node:crypto';
 import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
-import { startsOfLines } from '../../core/base/lines';
+import { startsOfLines } from '../../core/base/regularFile';
 import { keyText } from '../../core/keyspace/keyText';
-import type { DecodedValue, LayerKind } from '../../core/kubernetes';
-import { kubernetesTime, withManager } from '../../core/kubernetes/blame/withManager';
-import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
+import type { DecodedValue, LayerKind } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { type ChangedFields, mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
-import { bytesFromNotation } from '../../core/kubernetes/encode/notation';
+import { kubernetesTime, withManager } from '../../core/kubernetes/fieldBlame';
+import type { BrokenText } from '../../core/kubernetes/findBrokenText';
 import type { JsonObject } from '../../core/kubernetes/json';
-import { packValue, unpackValue } from '../../core/kubernetes/layers/unpackValue';
-import { findPlainJson } from '../../core/kubernetes/plainJson/formatJson';
+import { type ChangedFields, mergeChanges } from '../../core/kubernetes/mergeChanges';
+import { bytesFromNotation, findPlainJson } from '../../core/kubernetes/notation';
+import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/objectParts';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
-import { renderJson } from '../../core/kubernetes/render/renderValue';
-import { wholeObject } from '../../core/kubernetes/secrets/shownValue';
-import type { BrokenText } from '../../core/kubernetes/text/findBrokenText';
+import { renderJson } from '../../core/kubernetes/renderValue';
+import { wholeObject } from '../../core/kubernetes/shownValue';
 import {
   encodeEditInThread,
   encodeMessageTextInThread,
@@ -25,8 +23,9 @@ import {
   findBrokenTextInThread,
   mergeJsonInThread,
   writeJsonLikeInThread,
-} from '../../core/kubernetes/thread';
-import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../core/writes/concurrentChanges';
+} from '../../core/kubernetes/textThread';
+import { packValue, unpackValue } from '../../core/kubernetes/unpackValue';
+import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../core/writes/applyChanges';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';
 import { keepLineEndings } from './lineEndings';
@@ -180,7 +179,7 @@ async function encodeContent(
     return encodeMessageTextInThread(textOf(target, content), form.messageType, stored);
   }
   if (form?.notation === 'messagePack') {
-    const { messagePackOf } = await import('../../core/kubernetes/encode/messagePack');
+    const { messagePackOf } = await import('../../core/kubernetes/messagePack');
     return messagePackOf(textOf(target, content));
   }
   if (form?.notation) {

@@ -5,19 +5,18 @@
 
 import * as l10n from '@vscode/l10n';
 import { throwUnless } from '../../core/base/errors';
-import { removalOf } from '../../core/inspection/versions/releases';
-import { newestRelease } from '../../core/inspection/versions/removedVersions.generated';
+import { newestRelease } from '../../core/inspection/removedVersions.generated';
+import { removalOf } from '../../core/inspection/storedVersions';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/diff/formatChanges';
-import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
-import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
-import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
-import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
-import { pathText } from '../../core/kubernetes/problem';
+import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/describeChange';
+import { placeOfKey } from '../../core/kubernetes/editError';
+import { type FieldPath, isJsonObject, type JsonObject, pathText, textAt } from '../../core/kubernetes/json';
+import { type Omission, omissionsOf } from '../../core/kubernetes/proposals';
+import type { Validation } from '../../core/kubernetes/refusal';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
-import { validateInThread } from '../../core/kubernetes/thread';
-import type { Validation } from '../../core/kubernetes/validation';
+import { validateInThread } from '../../core/kubernetes/textThread';
+import { decodeContent } from '../../core/kubernetes/unpackValue';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';

@@ -4,7 +4,7 @@ import { type CallOptions, prefixRange } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { isUsualStorageVersion } from '../../core/kubernetes/schema/storageVersions';
+import { isUsualStorageVersion } from '../../core/kubernetes/schema';
 import { namesOf } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { findResourceDirectory } from '../encryption/atRest/encryptionInUse';

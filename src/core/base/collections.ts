@@ -1,3 +1,5 @@
+/** Helpers for lists, maps and records. */
+
 /**
  * Returns the first index in a sorted list for which `isBefore` is false, or `to` if there is none.
  *
@@ -135,4 +137,9 @@ export function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): nu
  */
 export function presentItems<T>(items: readonly (T | false | undefined)[]): T[] {
   return items.filter((item): item is T => item !== false && item !== undefined);
+}
+
+/** Returns true if a value of unknown origin is an object with named properties, like a JSON object. */
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -3,7 +3,7 @@
  * a value, nor the message of a different error that caused it.
  */
 
-import type { ContextFact, FactsByCode, FactTypes } from './errorFacts';
+import type { ContextFact, FactsByCode, FactTypes } from './internal/errorFacts';
 
 /** What has failed, as `area.reason` or `cancelled`. `errorFacts.ts` lists the facts of the codes. */
 export type ErrorCode =

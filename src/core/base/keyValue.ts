@@ -2,6 +2,7 @@
  * The types that all sources of keys share, live clusters and files.
  * Ranges are half-open byte ranges, as in etcd's RangeRequest (etcd-io/etcd, api/etcdserverpb/rpc.proto).
  */
+
 import { emptyBytes } from './bytes';
 
 /**

@@ -1,5 +1,7 @@
+/** A live cluster, and the part of it that only reads. */
+
 import { LRUCache } from 'lru-cache';
-import { Emitter } from '../base/emitter';
+import { Emitter } from '../base/disposable';
 import { EtcdscopeError } from '../base/errors';
 import {
   type CallOptions,
@@ -9,16 +11,16 @@ import {
   type RangeRequest,
   type RangeResult,
 } from '../base/keyValue';
-import type { Deletions, DeletionsOptions } from '../keyspace/history/deletedKeys';
-import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
-import type { RevisionClock } from '../keyspace/history/revisionClock';
-import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
 import { keyText } from '../keyspace/keyText';
-import { AccessControl } from './accessControl';
-import type { CallSettings, Cluster } from './cluster';
-import { type ClusterHistory, type HistoryMark, isHistoryContinued } from './clusterHistory';
-import { type ClusterMember, type MemberStatus, memberListMethod, statusMethod } from './clusterMessages';
-import { type GuardedResult, GuardedWrites, latestOf } from './guardedWrites';
+import type { Deletions, DeletionsOptions } from '../keyspace/liveHistory';
+import type { RevisionClock } from '../keyspace/revisionClock';
+import type { PastValues, PastValuesOptions, ReadWrites, Write, WriteSpan } from '../keyspace/writeHistory';
+import type { ClusterMember, GuardedWrite, HistoryMark, LostWrite, MemberStatus } from './clusterTypes';
+import { AccessControl } from './internal/accessControl';
+import type { CallSettings, Cluster } from './internal/cluster';
+import { type ClusterHistory, isHistoryContinued } from './internal/clusterHistory';
+import { memberListMethod, statusMethod } from './internal/clusterMessages';
+import { type GuardedResult, GuardedWrites, latestOf } from './internal/guardedWrites';
 import {
   type Comparison,
   deleteRangeMethod,
@@ -32,18 +34,17 @@ import {
   type TransactionResponse,
   transactionMethod,
   type WireRangeRequest,
-} from './keyValueMessages';
+} from './internal/keyValueMessages';
+import { isLost, sendOnce } from './internal/lostResponse';
+import { Maintenance } from './internal/members/maintenance';
+import { maxOperations } from './internal/operationLimit';
+import { streamRange } from './internal/rangeStream';
+import { readUserPermissions, type UserPermissions } from './internal/userPermissions';
+import { Replays } from './internal/watch/replays';
+import { watchCluster } from './internal/watch/watchCluster';
 import { Leases } from './leases';
-import { isLost, sendOnce } from './lostResponse';
-import type { GuardedWrite, LostWrite } from './lostWrites';
-import { Maintenance } from './members/maintenance';
-import type { MemberAccess } from './members/memberAccess';
-import { maxOperations } from './operationLimit';
-import { streamRange } from './rangeStream';
-import { readUserPermissions, type UserPermissions } from './userPermissions';
-import { Replays } from './watch/replays';
-import { watchCluster } from './watch/watchCluster';
-import type { WatchOptions, WatchUpdate } from './watch/watchUpdate';
+import type { MemberAccess, MemberReader } from './memberAccess';
+import type { WatchOptions, WatchUpdate } from './watchKeys';
 import { writerKey } from './writerKey';
 
 /** All values are in milliseconds. */
@@ -178,7 +179,7 @@ export class EtcdStore {
     );
     this.leases = new Leases(
       async ({ signal, ...options }) => {
-        const { typedClients } = await import('./typedClients');
+        const { typedClients } = await import('./internal/typedClients');
         const settings = { timeoutMilliseconds: this.timeouts.call, signal };
         return typedClients((method, request) => this.cluster.call(method, request, settings), options).lease;
       },
@@ -527,19 +528,19 @@ export class EtcdStore {
    * Returns the keys that were deleted below a prefix since the last compaction, at most in the last 50,000 revisions.
    */
   async deletions(prefix: Uint8Array, options: DeletionsOptions = {}): Promise<Deletions> {
-    return (await import('./historyReads')).liveDeletions(this, prefix, options);
+    return (await import('./internal/historyReads')).liveDeletions(this, prefix, options);
   }
 
   /** See `WriteHistory`. Reads at most 50,000 revisions. */
   async readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites> {
-    return (await import('./historyReads')).liveWrites(this, span, take);
+    return (await import('./internal/historyReads')).liveWrites(this, span, take);
   }
 
   /**
    * Counts the values that are still stored, including those that were replaced or deleted since the last compaction.
    */
   async countPastValues(options: PastValuesOptions): Promise<PastValues> {
-    return (await import('./historyReads')).livePastValues(this, options);
+    return (await import('./internal/historyReads')).livePastValues(this, options);
   }
 
   /** Closes all connections. Pending calls reject with `connection.closed`. */
@@ -605,4 +606,42 @@ function checkKey(key: Uint8Array): void {
 /** If no lease is requested, an existing key keeps its lease. A new key has none, and etcd would refuse to keep it. */
 function putRequest(key: Uint8Array, value: Uint8Array, { lease }: PutOptions, isNew: boolean): PutRequest {
   return lease === undefined ? { key, value, ...(!isNew && { keepsLease: true }) } : { key, value, lease };
+}
+
+/** These are listed, and not those that write, so that a new method of the store is hidden until it is added here. */
+type ReadingMember =
+  | 'clock'
+  | 'continues'
+  | 'countPastValues'
+  | 'deletions'
+  | 'endpoints'
+  | 'etcdPrefixes'
+  | 'get'
+  | 'getWithoutQuorum'
+  | 'hasWritten'
+  | 'history'
+  | 'isAuthenticationDisabled'
+  | 'isBehindGrpcProxy'
+  | 'isKine'
+  | 'isReadOnly'
+  | 'mayBeStale'
+  | 'members'
+  | 'onDidLoseWrite'
+  | 'onWillReplay'
+  | 'permissions'
+  | 'permitStaleReads'
+  | 'range'
+  | 'ranges'
+  | 'readWrites'
+  | 'requireEtcd'
+  | 'status'
+  | 'stream'
+  | 'user'
+  | 'watch';
+
+/** A live cluster without the methods that change it: its keys, leases, users or members. Every `EtcdStore` is one. */
+export interface EtcdReader extends Pick<EtcdStore, ReadingMember | typeof writerKey> {
+  readonly leases: Pick<Leases, 'list' | 'read' | 'readAll'>;
+  readonly access: Pick<AccessControl, 'read'>;
+  readonly memberAccess: MemberReader;
 }

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import type { LeaseClient } from 'etcd3';
 import { compareBytes } from '../base/bytes';
+import { Limiter } from '../base/concurrency';
 import { EtcdscopeError } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
-import { Limiter } from '../base/limiter';
-import { sendOnce } from './lostResponse';
-import type { TypedCallOptions } from './typedClients';
+import { sendOnce } from './internal/lostResponse';
+import type { TypedCallOptions } from './internal/typedClients';
 
 export interface Lease {
   readonly id: bigint;

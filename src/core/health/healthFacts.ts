@@ -3,12 +3,16 @@
  */
 
 import { type ErrorCode, type ErrorFacts, type EtcdscopeError, throwIfUnexpected } from '../base/errors';
-import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } from '../etcd';
-import type { PeerCertificate } from '../etcd/members/handshake';
-import type { UnavailableApi } from '../kubernetes/apiServices';
-import type { LargestField } from '../kubernetes/largestField';
-import type { WebhookFacts } from './kubernetes/deadWebhooks';
-import type { MemberMetrics } from './metrics/memberMetrics';
+import type {
+  CertificateDetails,
+  ClusterMember,
+  Intermediary,
+  MemberStatus,
+  PeerCertificate,
+} from '../etcd/clusterTypes';
+import type { LargestField, UnavailableApi } from '../kubernetes/objectParts';
+import type { WebhookFacts } from './internal/kubernetes/deadWebhooks';
+import type { MemberMetrics } from './memberMetrics';
 
 export type MemberRole = 'leader' | 'follower' | 'learner';
 

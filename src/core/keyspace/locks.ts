@@ -1,9 +1,9 @@
 import { equalBytes, latin1FromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
-import { addLeases } from './addLeases';
+import { addLeases } from './internal/addLeases';
 import type { KeyspaceReader } from './keyspaceReader';
-import { walkValues } from './walkValues';
+import { walkValues } from './walkKeys';
 
 /**
  * A lock or an election. The client libraries, etcdctl and Vitess make one key for each client, below its name. Others,

@@ -1,10 +1,29 @@
-import type { AtRestNames } from './atRest/atRestNames';
-import type { JsonValue } from './json';
-import type { LayerKind } from './layers/layer';
-import type { Problem } from './problem';
-import type { UnknownField } from './protobuf/decodeMessage';
-import type { Envelope } from './protobuf/envelope';
-import type { WireField } from './protobuf/structure';
+/** A stored value after decoding. */
+
+import type { Document, ParseOptions, SchemaOptions } from 'yaml';
+import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
+import type { AtRestNames } from './atRestLabel';
+import type { UnknownField } from './decodeMessage';
+import { type JsonValue, maxNesting, type Problem, ProblemError } from './json';
+import type { Envelope, WireField } from './wireFormat';
+
+/** What the bytes of a value can be packed in. */
+export type LayerKind = 'gzip' | 'zlib' | 'zstandard' | 'snappy' | 'snappyFrames' | 'base64';
+
+/** Proper names, which are the same in all languages. */
+const layerNames: Readonly<Record<LayerKind, string>> = {
+  gzip: 'gzip',
+  zlib: 'zlib',
+  zstandard: 'Zstandard',
+  snappy: 'Snappy',
+  snappyFrames: 'Snappy',
+  base64: 'base64',
+};
+
+/** Returns the names of layers from the outside in, such as `base64 › gzip`. */
+export function layersText(layers: readonly LayerKind[]): string {
+  return layers.map(layer => layerNames[layer]).join(' › ');
+}
 
 /** The format in which a value is stored. */
 export type ValueFormat =
@@ -56,4 +75,24 @@ export interface DecodedValue {
   readonly value: Uint8Array;
   /** What the stored bytes are packed in, from the outside in. Only `decodeContent` unpacks them. */
   readonly layers?: readonly LayerKind[];
+}
+
+interface YamlDocument {
+  readonly document: Document.Parsed;
+  /** The offset of a second document. Values that Kubernetes stores have none. */
+  readonly secondAt?: number;
+}
+
+/**
+ * Returns the YAML document of a text with its errors; undefined if the text has no tokens.
+ *
+ * @throws {ProblemError} `tooDeep`, with the offset of the character.
+ */
+export function readYamlDocument(text: string, options: ParseOptions & SchemaOptions): YamlDocument | undefined {
+  try {
+    const [document, second] = readYamlDocuments(text, { ...options, maxNesting });
+    return document && { document, ...(second && { secondAt: second.range[0] }) };
+  } catch (error) {
+    throw error instanceof YamlNestingError ? new ProblemError('tooDeep', error.offset) : error;
+  }
 }

@@ -1,12 +1,13 @@
-/**
- * Interprets the keys of the API server: `/registry/<resource>[/<namespace>]/<name>` for its own resources, with the
- * group before the resource for all others (k8s.io/kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go,
- * pkg/registry and k8s.io/apiserver, pkg/registry/generic).
- *
- * A key alone does not reveal whether a part is a group, a namespace or a name, so keys of unknown resources are
- * interpreted by their shape. This module is cheap to load: the tree imports it, without the schema.
- */
-import { textFromBytes } from '../base/bytes';
+/** What a key of Kubernetes names. It is cheap to load. */
+
+import { latin1FromBytes, textFromBytes } from '../base/bytes';
+
+// * Interprets the keys of the API server: `/registry/<resource>[/<namespace>]/<name>` for its own resources, with the
+// group before the resource for all others (k8s.io/kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go,
+// pkg/registry and k8s.io/apiserver, pkg/registry/generic).
+//
+// A key alone does not reveal whether a part is a group, a namespace or a name, so keys of unknown resources are
+// interpreted by their shape. This module is cheap to load: the tree imports it, without the schema.
 
 /** The classes of objects that have their own icon. */
 export type ObjectClass =
@@ -265,4 +266,17 @@ function readRows(rows: Readonly<Partial<Record<ObjectClass, string>>>): Readonl
     }
   }
   return known;
+}
+
+/**
+ * Returns the directories that Kubernetes usually has directly below a prefix, each with its slash: hints for
+ * `listLevel`.
+ */
+export function usualDirectories(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): readonly string[] {
+  const path = latin1FromBytes(prefix);
+  if (path === '/') {
+    return registryPrefixes.map(registry => `${registry.slice(1)}/`);
+  }
+  const isRegistry = [...(etcdPrefixes ?? registryPrefixes)].some(registry => path === `${registry}/`);
+  return isRegistry ? [...new Set(Array.from(knownResources.keys(), resource => `${resource.split('/')[0]}/`))] : [];
 }

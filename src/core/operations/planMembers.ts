@@ -1,11 +1,9 @@
 import { presentItems } from '../base/collections';
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
-import { needsOwnHost } from '../health/members/ownNodes';
-import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
-import type { NodeStep } from '../nodes/nodeStep';
-import { isSilent } from './conditions';
-import { type MemberChange, startOf } from './memberStart';
-import { membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
+import { hasSharedEndpoint, needsOwnHost, wasNotAsked } from '../health/memberState';
+import type { NodeStep } from '../nodes/nodeProfile';
+import { startOf } from './internal/memberStart';
+import { isSilent, type MemberChange, membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
 
 /** Why a change is not possible. `member` is the one concerned. */
 export interface MemberObstacle {

@@ -1,12 +1,24 @@
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, throwUnless } from '../base/errors';
-import type { EtcdStore } from '../etcd';
+import type { EtcdStore } from '../etcd/etcdStore';
 import { type ClusterFacts, settleAsFact } from '../health/healthFacts';
-import type { MemberSpace } from '../health/members/memberSpace';
-import { awaitCluster, awaitStep, type PlanInProgress, stopped } from './awaitCluster';
-import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
-import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
-import { RunJournal } from './runJournal';
-import { compact, endpointOf, runStep, soon, spaceIn } from './runStep';
+import type { MemberSpace } from '../health/memberState';
+import { RunJournal } from './internal/runJournal';
+import { compact, endpointOf, runStep, soon, spaceIn } from './internal/runStep';
+import {
+  awaitCluster,
+  awaitStep,
+  type Condition,
+  conditionOfStep,
+  isSilent,
+  membersAfter,
+  type Plan,
+  type PlanInProgress,
+  type PlanMember,
+  type PlanStep,
+  type Surprise,
+  stopped,
+  surpriseOf,
+} from './plan';
 
 /** How the caller of {@link runPlan} confirms, follows and cancels a run. */
 export interface RunPlanOptions {

@@ -1,12 +1,57 @@
-import { equalBytes } from '../base/bytes';
-import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
-import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
-import type { EtcdStore, GuardedWrite } from '../etcd';
-import { readKey } from '../keyspace/readKey';
+/** Writes a change in guarded transactions. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { compareBytes, equalBytes, hexFromBytes } from '../base/bytes';
+import { digestOf } from '../base/checksums';
+import { type BatchLimits, batchesOf, groupBy, runsOf } from '../base/collections';
+import { type EtcdscopeError, hasCode, throwIfAborted, throwIfUnexpected, throwUnless } from '../base/errors';
+import type { CallOptions, KeyValue } from '../base/keyValue';
+import type { GuardedWrite } from '../etcd/clusterTypes';
+import type { EtcdReader, EtcdStore } from '../etcd/etcdStore';
+import { type KeySample, readKey, readPast } from '../keyspace/keyReads';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import type { DecodedValue } from '../kubernetes/decodedValue';
+import { decodeValue } from '../kubernetes/decodeValue';
+import { equalJson, isBeingDeleted, type JsonObject, textAt, withValueAt } from '../kubernetes/json';
+import { without } from '../kubernetes/objectKinds';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
-import type { ChangePlan, PlannedChange, Rebase } from './changePlan';
-import { sharingRevisions, watchedBy, withDistinctRevisions } from './distinctRevisions';
-import { expectedState, maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
+import { wholeObject } from '../kubernetes/shownValue';
+import {
+  type ChangePlan,
+  type PlannedChange,
+  type Rebase,
+  readTogether,
+  sharingRevisions,
+  type ValueCodec,
+  watchedBy,
+  withCurrentStates,
+  withDistinctRevisions,
+} from './changePlan';
+
+/** How often a guarded write is tried. If every second attempt meets another write, one in a million writes fails. */
+export const maxWriteAttempts = 20;
+
+/** Milliseconds. */
+const maxPause = 200;
+
+/**
+ * Waits for a random time, so that attempts do not keep the rhythm of a controller. The first conflict needs no pause.
+ */
+export async function pauseAfterConflict(attempt: number): Promise<void> {
+  if (attempt > 1) {
+    await sleep(Math.random() * maxPause);
+  }
+}
+
+/** Returns the guard of a write that must find a key in this state; undefined stands for a key that does not exist. */
+export function expectedState(
+  state: KeyValue | undefined,
+): Pick<GuardedWrite, 'expectedModRevision' | 'expectedValue'> {
+  return {
+    expectedModRevision: state?.modRevision ?? 0n,
+    expectedValue: state?.isValueMissing ? undefined : state?.value,
+  };
+}
 
 export interface ApplyOptions {
   /** Cancels between two transactions. */
@@ -27,7 +72,7 @@ export interface AppliedChange {
   readonly outcome: 'done' | 'conflict' | 'leaseGone' | 'tooLarge' | 'unknown' | 'notReached';
   /** The revision of the write; only if it is done. */
   readonly revision?: bigint;
-  /** The revision of an earlier write of the same value: see `distinctRevisions.ts`. */
+  /** The revision of an earlier write of the same value: see `changePlan.ts`. */
   readonly firstRevision?: bigint;
   /** The key that somebody else has written; only for a conflict. */
   readonly conflict?: Uint8Array;
@@ -279,4 +324,227 @@ function groupedBatches<T>(
     }
   }
   return batches;
+}
+
+// * Controllers keep writing an object while a person reads a question about it. These rules decide which of their writes
+// leave the answer valid, so that the write is repeated on the newest state instead of failing.
+
+/**
+ * A change that ends the object that a person has seen: `replaced` by one with a different uid, or marked as
+ * `deleting`.
+ */
+export type LifecycleChange = 'replaced' | 'deleting';
+
+/** Returns how the life of an object has changed between two of its states; undefined if it has not. */
+export function findLifecycleChange(before: JsonObject, after: JsonObject): LifecycleChange | undefined {
+  if (textAt(before, 'metadata', 'uid') !== textAt(after, 'metadata', 'uid')) {
+    return 'replaced';
+  }
+  return isBeingDeleted(after) && !isBeingDeleted(before) ? 'deleting' : undefined;
+}
+
+/** Returns true if two states have the same uid, and differ at most in `status` and in the record of who wrote it. */
+export function isSameExceptStatus(before: JsonObject, after: JsonObject): boolean {
+  const rest = (object: JsonObject) => withValueAt(without(object, 'status'), ['metadata', 'managedFields'], undefined);
+  return textAt(before, 'metadata', 'uid') !== undefined && equalJson(rest(before), rest(after));
+}
+
+/** As {@link isSameExceptStatus}, for stored values. False for anything but objects that can be read completely. */
+export async function isStatusUpdate(codec: ValueCodec, shown: KeyValue, current: KeyValue): Promise<boolean> {
+  const read = async ({ key, value }: KeyValue) =>
+    kubernetesObject(decodeValue(key, await codec.plaintextOf(key, value)));
+  const before = await read(shown);
+  const after = await read(current);
+  return (
+    before !== undefined && after !== undefined && shown.lease === current.lease && isSameExceptStatus(before, after)
+  );
+}
+
+/** Returns the object of a value that is a complete Kubernetes object. */
+export function kubernetesObject(decoded: DecodedValue): JsonObject | undefined {
+  return decoded.kind === undefined ? undefined : wholeObject(decoded);
+}
+
+/** The keyspace as a question has shown it. */
+export interface ShownKeyspace {
+  readonly reader: KeyspaceReader;
+  readonly codec: ValueCodec;
+  readonly revision: bigint;
+}
+
+/**
+ * Returns true if a key existed at the revision that was shown, and at most its status has changed since. False if that
+ * is compacted.
+ * @throws whatever the reader throws.
+ */
+export async function isAsShown({ reader, codec, revision }: ShownKeyspace, current: KeyValue): Promise<boolean> {
+  if (current.modRevision <= revision) {
+    return true;
+  }
+  const shown = current.createRevision <= revision && (await readPast(reader, current.key, { revision }));
+  return typeof shown === 'object' && isStatusUpdate(codec, shown, current);
+}
+
+/** Returns the rule of a plan whose changes stay valid if only a status has changed. */
+export function ignoringStatus(codec: ValueCodec): Rebase {
+  return async (change, current) =>
+    change.before && (await isStatusUpdate(codec, change.before, current)) ? { ...change, before: current } : undefined;
+}
+
+/**
+ * Writes or deletes one key, and repeats that as long as only its status has changed.
+ * @param shown The state that the user has confirmed; undefined for a key that does not exist.
+ * @param write Must be guarded by the state that it receives.
+ * @returns the result of `write`, with the state that it has replaced.
+ * @throws {EtcdscopeError} `key.conflict` after any other change, and whatever `write` throws.
+ */
+export async function writeIgnoringStatus<State extends KeyValue | undefined, Result>(
+  { reader, codec }: Omit<ShownKeyspace, 'revision'>,
+  shown: State,
+  write: (state: State | KeyValue) => Promise<Result>,
+): Promise<Result & { readonly before: State | KeyValue }> {
+  let before: State | KeyValue = shown;
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return { ...(await write(before)), before };
+    } catch (error) {
+      if (!shown || !hasCode(error, 'key.conflict') || attempt === maxWriteAttempts) {
+        throw error;
+      }
+      await pauseAfterConflict(attempt);
+      const current = await readKey(reader, shown.key);
+      if (!current || !(await isStatusUpdate(codec, shown, current))) {
+        throw error;
+      }
+      before = current;
+    }
+  }
+}
+
+/** Keys that a deletion of many has left alone. If they are missing later, somebody else has deleted them. */
+export interface SparedKeys {
+  /** In hexadecimal. */
+  readonly names: ReadonlySet<string>;
+  /** The first key that the deletion did not reach. */
+  readonly from?: Uint8Array;
+}
+
+/** @param changes The deletions of single keys, in key order. */
+export function sparedKeys(changes: readonly AppliedChange[]): SparedKeys {
+  const last = changes.findLastIndex(({ outcome }) => outcome !== 'notReached');
+  const isDeleted = ({ outcome }: AppliedChange) => outcome === 'done' || outcome === 'unknown';
+  const spared = changes.slice(0, last + 1).filter(applied => !isDeleted(applied));
+  const from = changes[last + 1]?.change.key;
+  return { names: new Set(spared.map(({ change }) => hexFromBytes(change.key))), ...(from && { from }) };
+}
+
+export function isSpared(key: Uint8Array, { names, from }: SparedKeys = { names: new Set() }): boolean {
+  return names.has(hexFromBytes(key)) || (from !== undefined && compareBytes(key, from) >= 0);
+}
+
+/**
+ * Decides changes whose outcome was unknown, because the cluster did not respond in time. A key that is now as planned
+ * counts as written. All others are returned as they are: nothing is left of them that could be undone.
+ */
+export async function settleChanges(
+  reader: KeyspaceReader,
+  changes: readonly AppliedChange[],
+  options: CallOptions = {},
+): Promise<readonly AppliedChange[]> {
+  const unknown = changes.filter(({ outcome }) => outcome === 'unknown').map(({ change }) => change);
+  const revisions = new Map<AppliedChange['change'], bigint>();
+  for await (const [change, state] of withCurrentStates(reader, unknown, options)) {
+    const { value, lease } = change;
+    const isWritten = value && state ? equalBytes(state.value, value) && state.lease === lease : !value && !state;
+    if (isWritten) {
+      // The first possible revision of a deletion: right before it, the key was as planned.
+      revisions.set(change, state?.modRevision ?? (change.before?.modRevision ?? 0n) + 1n);
+    }
+  }
+  return changes.map(applied => {
+    const revision = revisions.get(applied.change);
+    return revision === undefined
+      ? applied
+      : { change: applied.change, ...(applied.planned && { planned: applied.planned }), outcome: 'done', revision };
+  });
+}
+
+// * Proves with the history of a cluster that it is the one that a state was read from. A cluster that the same script
+// has set up again can have the same revisions, so a key that does not exist there says nothing.
+
+/** What a key was at a revision. */
+export interface KnownState extends Pick<KeyValue, 'key' | 'modRevision'> {
+  readonly revision: bigint;
+  /** The value, or its digest if the value is not kept. */
+  readonly content: Uint8Array | string;
+}
+
+/** Returns the states of a sample that was read with its values, without keeping the values. */
+export function knownStatesOf({ keys, modRevisions, values = [], revision }: KeySample): readonly KnownState[] {
+  return values.map((value, index) => ({
+    key: keys[index] as Uint8Array,
+    modRevision: modRevisions[index] as bigint,
+    revision,
+    content: digestOf(value),
+  }));
+}
+
+/**
+ * Compares known states with the history of the cluster, the newest first. Those that were compacted prove nothing.
+ * @throws {EtcdscopeError} `cluster.replaced` if a key had a different state, and any other error of the store.
+ */
+export async function checkHistory(
+  store: Pick<EtcdReader, 'ranges' | 'history'>,
+  states: readonly KnownState[],
+  options: CallOptions = {},
+): Promise<void> {
+  const newestFirst = states.toSorted((one, other) => (one.revision > other.revision ? -1 : 1));
+  try {
+    for (const [revision, same] of groupBy(newestFirst, state => state.revision)) {
+      for (const part of batchesOf(same, readTogether)) {
+        const results = await store.ranges(
+          part.map(({ key }) => ({ key, revision })),
+          options,
+        );
+        if (!part.every((state, index) => isSame(state, results[index]?.keyValues[0]))) {
+          throw store.history.end();
+        }
+      }
+    }
+  } catch (error) {
+    if (hasCode(error, 'revision.future')) {
+      throw store.history.end();
+    }
+    throwUnless(error, 'revision.compacted');
+  }
+}
+
+function isSame({ modRevision, content }: KnownState, found: KeyValue | undefined): boolean {
+  return (
+    found?.modRevision === modRevision &&
+    (typeof content === 'string' ? digestOf(found.value) === content : equalBytes(found.value, content))
+  );
+}
+
+/**
+ * Why a key was left as it was. `exists`: there is a key with the new name. `changed`: other clients have written it.
+ * `encrypted`: it can only be decrypted under its own name. `kubernetes`: an API server could not use the object under
+ * the new name. `unnamed`: nothing would be left of its name. `unreviewed`: see `CopyRewrite`. `skipped`: see
+ * `Rewrite`. The others as in `AppliedChange`.
+ */
+export type LeftReason =
+  | 'exists'
+  | 'changed'
+  | 'encrypted'
+  | 'kubernetes'
+  | 'unnamed'
+  | 'unreviewed'
+  | 'skipped'
+  | Exclude<AppliedChange['outcome'], 'done' | 'conflict' | 'notReached'>;
+
+export interface LeftKeys {
+  readonly why: LeftReason;
+  readonly count: number;
+  /** The first of them, by its old name; for `exists`, the name that is taken. */
+  readonly first: Uint8Array;
 }

@@ -1,24 +1,38 @@
+/** Plans a deletion, and undoes a change. */
+
 import { equalBytes, hexFromBytes } from '../base/bytes';
 import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
 import { type CallOptions, type KeyValue, prefixRange } from '../base/keyValue';
-import type { EtcdStore } from '../etcd';
-import { walkValues } from '../keyspace/walkValues';
+import type { EtcdStore } from '../etcd/etcdStore';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { walkValues } from '../keyspace/walkKeys';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
-import { type AppliedChange, applyChanges, type ChangeReport } from './applyChanges';
-import { type ChangePlan, type PlannedChange, planChanges } from './changePlan';
-import { FormerStates } from './formerStates';
-import { checkHistory, type KnownState } from './knownStates';
-import { applyReturning } from './restoration/applyReturning';
-import { emptiedClaims } from './restoration/claimedVolumes';
-import { findObstacles } from './restoration/obstacles';
-import { replaceUids } from './restoration/replaceUids';
-import { carryOutRestoration, type FormerKey, planRestoration } from './restoration/restoration';
-import { changeWithUids, returningChanges } from './restoration/returningChanges';
-import { ownsClaims, takenClaims } from './restoration/takenClaims';
-import { plainCodec, type ValueCodec } from './restoration/valueCodec';
-import { settleChanges } from './settleChanges';
-import { isSpared, type SparedKeys } from './sparedKeys';
-import { undoingFields } from './undoFields';
+import {
+  type AppliedChange,
+  applyChanges,
+  type ChangeReport,
+  checkHistory,
+  isSpared,
+  type KnownState,
+  type SparedKeys,
+  settleChanges,
+} from './applyChanges';
+import { FormerStates } from './changeJournal';
+import {
+  type ChangePlan,
+  type PlannedChange,
+  plainCodec,
+  planChanges,
+  type ValueCodec,
+  withoutValue,
+} from './changePlan';
+import { applyReturning } from './internal/restoration/applyReturning';
+import { emptiedClaims } from './internal/restoration/claimedVolumes';
+import { replaceUids } from './internal/restoration/replaceUids';
+import { ownsClaims, takenClaims } from './internal/restoration/takenClaims';
+import { undoingFields } from './internal/undoFields';
+import { carryOutRestoration, changeWithUids, type FormerKey, planRestoration, returningChanges } from './restoration';
+import { findObstacles } from './restoreObstacles';
 
 /**
  * Returns the plan that takes back what was done, except for keys whose former value was not kept. It overwrites
@@ -365,4 +379,44 @@ function goneOf(gone: number): Pick<UndoResult, 'gone'> {
 
 function conflictOf(firstConflict: Uint8Array | undefined): Pick<UndoResult, 'firstConflict'> {
   return firstConflict ? { firstConflict } : {};
+}
+
+export interface DeletionLimits {
+  readonly maxKeys: number;
+  /**
+   * The maximum size of all values together. Beyond it, the plan has none of them, and only history can undo the
+   * deletion.
+   */
+  readonly maxValueBytes: number;
+}
+
+/**
+ * Plans the deletion of all keys with one of some prefixes. Returns undefined if there are too many.
+ * @throws any error of the reader; `cancelled`.
+ */
+export async function planDeletion(
+  reader: KeyspaceReader,
+  prefixes: readonly Uint8Array[],
+  { maxKeys, maxValueBytes }: DeletionLimits,
+  { signal }: CallOptions = {},
+): Promise<ChangePlan | undefined> {
+  for (const keysOnly of maxValueBytes > 0 ? [false, true] : [true]) {
+    const found: KeyValue[] = [];
+    let bytes = 0;
+    for await (const { keyValues, total } of walkValues(reader, prefixes, { keysOnly, signal })) {
+      if (total > maxKeys) {
+        return undefined;
+      }
+      found.push(...keyValues);
+      bytes = keyValues.reduce((sum, { value }) => sum + value.length, bytes);
+      if (bytes > maxValueBytes) {
+        break;
+      }
+    }
+    if (bytes <= maxValueBytes) {
+      const states = keysOnly ? found.map(withoutValue) : found;
+      return { unchanged: 0, changes: states.map(before => ({ key: before.key, lease: before.lease, before })) };
+    }
+  }
+  return undefined;
 }

@@ -1,4 +1,4 @@
-import { isRecord } from '../../core/base/isRecord';
+import { isRecord } from '../../core/base/collections';
 import { keyText } from '../../core/keyspace/keyText';
 
 /** Bytes. A key can have more than a megabyte, and a file that lists thousands of them would not fit into a string. */

@@ -4,7 +4,7 @@
  * (backslash escapes, code spans, fenced code), GitHub Flavored Markdown (tables, and bare addresses that become
  * links).
  */
-import { visible } from '../../core/base/visible';
+import { visible } from '../../core/base/safeText';
 import { shortened } from '../messageText';
 
 /**

@@ -1,5 +1,5 @@
 import { presentItems } from '../../core/base/collections';
-import { visible } from '../../core/base/visible';
+import { visible } from '../../core/base/safeText';
 import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
 import { escapedHtml } from '../messageText';

@@ -12,13 +12,12 @@ import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
-import { findProgram, foldersOnPath } from '../../core/base/findProgram';
-import { noteProcess } from '../../core/base/folderProcess';
+import { noteProcess } from '../../core/base/ownFiles';
 import { canAccess, fullPath } from '../../core/base/regularFile';
-import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
-import { databaseSize } from '../../core/snapshot/jobs/digest';
-import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
-import { isOlderRelease } from '../../core/snapshot/survey/fileFacts';
+import { findProgram, foldersOnPath } from '../../core/base/thisMachine';
+import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
+import { databaseSize, isOlderRelease } from '../../core/snapshot/snapshotDescription';
+import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { maxSocketPath } from '../tunnels/programs';
 
 const run = promisify(execFile);

@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import type { BackupStorage } from '../../capabilities/backups/check/backupAccess';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../core/base/errors';
+import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/locations';
 import {
   createPrivateFile,
   fullPath,
@@ -14,12 +15,16 @@ import {
   readRegularFile,
   statRegularFile,
 } from '../../core/base/regularFile';
-import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/remotePath';
-import { singleQuoted } from '../../core/base/shellWord';
-import { ByteStream } from '../../core/snapshot/archive/byteStream';
-import { limited, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
-import { headBytes, isListedIncrement, type StoredFile } from '../../core/snapshot/backups/backupRows';
-import { chooseParts, listParts, parsePart } from '../../core/snapshot/increments/backupParts';
+import { singleQuoted } from '../../core/base/safeText';
+import {
+  chooseParts,
+  headBytes,
+  isListedIncrement,
+  listParts,
+  parsePart,
+  type StoredFile,
+} from '../../core/snapshot/backupParts';
+import { ByteStream, limited, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
 import type { ProgramTools } from '../tunnels/programs';

@@ -4,11 +4,10 @@ import { getOrCreate } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { fullPath } from '../../core/base/regularFile';
 import { parseInitialCluster } from '../../core/diagnosis/knownMember';
+import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
-import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
-import { parseEndpoints } from '../../core/etcd/endpoint';
-import { advertisedAddress } from '../../core/etcd/members/advertisedAddress';
-import type { TlsOptions } from '../../core/etcd/tlsMaterial';
+import type { TlsOptions } from '../../core/etcd/clusterTypes';
+import { advertisedAddress, parseEndpoints } from '../../core/etcd/endpoint';
 import { distributions } from '../../core/nodes/distributions';
 import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
@@ -129,7 +128,7 @@ async function inquire(
   { closers, answering }: Session,
   { programs, signal, login: { username, password = '' } = {} }: AskOptions,
 ): Promise<InquiryFile> {
-  const { openEtcd } = await import('../../core/etcd');
+  const { openEtcd } = await import('../../core/etcd/openEtcd');
   const transport = tunnelsOf({ endpoints: [], ssh: host }, programs);
   const distribution = profile?.distribution && distributions[profile.distribution];
   if (transport) {

@@ -8,12 +8,10 @@ import { pipeline as pipeTo } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { drain } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
-import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
-import { findUtf16, streamAsUtf8 } from '../../core/base/textFile';
-import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
-import { formatOf, withStart } from '../../core/snapshot/archive/fileFormat';
-import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
-import { archiveEntries } from '../../core/snapshot/archive/unpackLogFiles';
+import { createPrivateFile, findUtf16, fullPath, openRegularFile, streamAsUtf8 } from '../../core/base/regularFile';
+import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
+import { archiveEntries } from '../../core/snapshot/findDatabase';
+import { formatOf, limited, readFormat, requireSpace, unpackError, withStart } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 
 export interface LocalOptions {

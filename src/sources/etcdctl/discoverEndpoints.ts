@@ -7,8 +7,8 @@
 import type { SrvRecord } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import * as l10n from '@vscode/l10n';
+import { onAbort } from '../../core/base/concurrency';
 import { throwIfAborted } from '../../core/base/errors';
-import { onAbort } from '../../core/base/onAbort';
 import { shortened } from '../../report/messageText';
 import { type GivenSetting, SettingError } from './givenSettings';
 

@@ -1,11 +1,11 @@
 import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
-import { removeLeftFolders } from '../../core/base/ownNames';
-import type { SnapshotStore } from '../../core/snapshot';
-import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/archive/unpacking';
-import { findStore, parsePart } from '../../core/snapshot/increments/backupParts';
+import { removeLeftFolders } from '../../core/base/ownFiles';
+import { findStore, parsePart } from '../../core/snapshot/backupParts';
+import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
 import { openSnapshot, type SnapshotOptions } from '../../core/snapshot/openSnapshot';
+import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/unpacking';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { unpackStore } from './openStore';
 import { unpackKine } from './unpackKine';

@@ -1,11 +1,11 @@
 import { constants, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { removeLeftFolders } from '../../core/base/ownNames';
+import { removeLeftFolders } from '../../core/base/ownFiles';
 import { canAccess, fullPath } from '../../core/base/regularFile';
-import type { WriteAheadLog } from '../../core/snapshot';
-import { findStore } from '../../core/snapshot/increments/backupParts';
-import { openWriteAheadLog } from '../../core/snapshot/wal/openWriteAheadLog';
+import { findStore } from '../../core/snapshot/backupParts';
+import type { WriteAheadLog } from '../../core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '../../core/snapshot/writeAheadLog';
 import type { LogFile } from '../../report/connectionConfiguration';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { type OpenedFile, withPath } from './openFile';

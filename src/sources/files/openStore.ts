@@ -6,18 +6,18 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
-import { makeOwnFolder, removeLeftFolders } from '../../core/base/ownNames';
-import { isCompressed, readFormat } from '../../core/snapshot/archive/unpacking';
+import { makeOwnFolder, removeLeftFolders } from '../../core/base/ownFiles';
 import {
   type BackupPart,
   type BackupStore,
   type ChainPart,
   chooseParts,
-} from '../../core/snapshot/increments/backupParts';
-import { classifyFailure } from '../../core/snapshot/increments/incrementEvents';
-import { type FullBackup, type OpenedParts, openIncrements } from '../../core/snapshot/increments/openIncrements';
+  classifyFailure,
+} from '../../core/snapshot/backupParts';
 import { describeSnapshot } from '../../core/snapshot/openSnapshot';
-import type { WriteAheadLog } from '../../core/snapshot/wal/writeAheadLog';
+import { isCompressed, readFormat } from '../../core/snapshot/unpacking';
+import type { WriteAheadLog } from '../../core/snapshot/writeAheadLog';
+import { type FullBackup, type OpenedParts, openIncrements } from '../../core/snapshot/writeAheadLog';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { type UnpackedSnapshot, unpackedAt, unpackSnapshot } from './unpackSnapshot';
 

@@ -4,18 +4,11 @@ import { dirname } from 'node:path';
 import type { SurvivingFiles } from '../../capabilities/source';
 import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
-import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
-import { readFormat } from '../../core/snapshot/archive/unpacking';
-import { listLeftOut } from '../../core/snapshot/increments/backupChain';
-import {
-  chooseParts,
-  endStoreAt,
-  findStore,
-  listParts,
-  type Moment,
-  parsePart,
-} from '../../core/snapshot/increments/backupParts';
-import type { RebuildSource } from '../../core/snapshot/rebuild/rebuildSnapshot';
+import { chooseParts, endStoreAt, findStore, listParts, type Moment, parsePart } from '../../core/snapshot/backupParts';
+import { findMemberFiles } from '../../core/snapshot/findDatabase';
+import { listLeftOut } from '../../core/snapshot/rebuildAccount';
+import type { RebuildSource } from '../../core/snapshot/rebuildSnapshot';
+import { readFormat } from '../../core/snapshot/unpacking';
 import { openFileSource } from '../openFileSource';
 import type { FileOpening } from './fileOpening';
 import { unpackDatabase, withPath } from './openFile';

@@ -1,6 +1,6 @@
 import type { Corruption } from '../../capabilities/source';
-import { Limiter } from '../../core/base/limiter';
-import type { SnapshotStore } from '../../core/snapshot';
+import { Limiter } from '../../core/base/concurrency';
+import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
 
 /** Each check reads a whole file, so several files are checked one after the other. */
 const limiter = new Limiter(1);

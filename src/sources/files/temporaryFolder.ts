@@ -1,10 +1,14 @@
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
-import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '../../core/base/ownNames';
-import { removeLeftFiles } from '../../core/base/partialFiles';
+import {
+  makeOwnFolder,
+  removeLeftFiles,
+  removeLeftFolders,
+  removeOwnFolder,
+  sharedFolder,
+} from '../../core/base/ownFiles';
 import { removeAtExit } from '../../core/base/regularFile';
-import { sharedFolder } from '../../core/base/workNotes';
 
 export interface TemporaryFolder {
   readonly path: string;

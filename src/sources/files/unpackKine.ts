@@ -2,7 +2,7 @@ import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownNames';
+import { makeOwnFolder } from '../../core/base/ownFiles';
 import {
   createPrivateFile,
   fileVersion,
@@ -10,9 +10,9 @@ import {
   openRegularFile,
   statRegularFile,
 } from '../../core/base/regularFile';
-import { requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
-import { type JobOptions, runInThread } from '../../core/snapshot/jobs/runJob';
-import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
+import { type JobOptions, runInThread } from '../../core/snapshot/runJob';
+import type { KineOrigin } from '../../core/snapshot/snapshotDescription';
+import { requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**

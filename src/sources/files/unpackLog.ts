@@ -2,8 +2,8 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownNames';
-import { type JobOptions, runInThread } from '../../core/snapshot/jobs/runJob';
+import { makeOwnFolder } from '../../core/base/ownFiles';
+import { type JobOptions, runInThread } from '../../core/snapshot/runJob';
 import { type UnpackedSnapshot, unpackedAt } from './unpackSnapshot';
 
 /**

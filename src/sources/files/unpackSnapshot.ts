@@ -2,8 +2,12 @@ import { rmSync } from 'node:fs';
 import { type FileHandle, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownNames';
+import { makeOwnFolder } from '../../core/base/ownFiles';
 import { createPrivateFile } from '../../core/base/regularFile';
+import { openForReading } from '../../core/snapshot/openSnapshot';
+import type { BackupChain } from '../../core/snapshot/rebuildAccount';
+import type { KineOrigin } from '../../core/snapshot/snapshotDescription';
+import { digestBytes, metaPagesEnd, readDatabaseLayout } from '../../core/snapshot/snapshotDescription';
 import {
   decompress,
   maxUnpackedBytes,
@@ -11,12 +15,7 @@ import {
   requireSpace,
   tooLarge,
   unpackError,
-} from '../../core/snapshot/archive/unpacking';
-import type { BackupChain } from '../../core/snapshot/increments/backupChain';
-import { digestBytes } from '../../core/snapshot/jobs/digest';
-import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
-import { openForReading } from '../../core/snapshot/openSnapshot';
-import { metaPagesEnd, readDatabaseLayout } from '../../core/snapshot/pages/databaseLayout';
+} from '../../core/snapshot/unpacking';
 
 export interface UnpackOptions {
   readonly signal?: AbortSignal;

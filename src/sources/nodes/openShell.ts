@@ -1,9 +1,8 @@
 /** Opens a shell of root on a node: through one session of ssh, or on this machine. */
 
 import { throwIfAborted } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/shellWord';
-import { nodeFolder } from '../../core/nodes/drivers/driver';
-import { lockFile, lockSeconds, type NodeShell, type ScriptResult } from '../../core/repair/nodeShell';
+import { singleQuoted } from '../../core/base/safeText';
+import { lockFile, lockSeconds, type NodeShell, nodeFolder, type ScriptResult } from '../../core/nodes/driver';
 import type { HostShell } from '../tunnels/hostShell';
 import { programError } from '../tunnels/programs';
 import { openRootShell, rootError } from '../tunnels/rootShell';

@@ -5,9 +5,8 @@
  */
 
 import { allDistributions, collectFromDistributions } from '../../core/nodes/distributions';
-import { defineFindOwner, defineIsTrusted } from '../../core/nodes/drivers/ownership';
-import { lockFile } from '../../core/repair/nodeShell';
-import { journalFile } from '../../core/repair/repairJournal';
+import { defineFindOwner, defineIsTrusted, lockFile } from '../../core/nodes/driver';
+import { journalFile } from '../../core/repair/repairPlan';
 import { settingsFilter } from './settingsFilter';
 
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */

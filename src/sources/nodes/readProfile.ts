@@ -1,12 +1,24 @@
 /** Turns the output of the probe into a `NodeProfile`. */
 
 import { second } from '../../core/diagnosis/evidence';
-import { isSignedBy, readCertificates } from '../../core/diagnosis/files/certificateFile';
-import { findHostPath, readManifest } from '../../core/diagnosis/files/manifestFile';
-import { flagsIn, isLiteral, readSettings } from '../../core/diagnosis/files/settingsFile';
-import { type Layout, usualDataDirectory } from '../../core/nodes/distributions/distribution';
-import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '../../core/nodes/nodeProfile';
-import type { ClientFiles } from '../../core/nodes/nodeSetup';
+import {
+  findHostPath,
+  flagsIn,
+  isLiteral,
+  isSignedBy,
+  readCertificates,
+  readManifest,
+  readSettings,
+} from '../../core/diagnosis/memberFiles';
+import { type Layout, usualDataDirectory } from '../../core/nodes/driver';
+import type {
+  ClientFiles,
+  Flags,
+  Launcher,
+  NodeCertificate,
+  NodeDatabase,
+  NodeProfile,
+} from '../../core/nodes/nodeProfile';
 import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
 import type { ProbeOutput, ProbePart } from './runProbe';
 

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { EtcdscopeError } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/shellWord';
+import { singleQuoted } from '../../core/base/safeText';
 import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
 import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools, programError } from '../tunnels/programs';
 import { openRootShell } from '../tunnels/rootShell';

@@ -1,4 +1,4 @@
-import { isRecord } from '../../core/base/isRecord';
+import { isRecord } from '../../core/base/collections';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 

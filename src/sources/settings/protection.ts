@@ -4,9 +4,10 @@
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLoopback } from '../../core/base/loopback';
-import type { ClusterMember, EtcdReader } from '../../core/etcd';
+import { isLoopback } from '../../core/base/thisMachine';
+import type { ClusterMember } from '../../core/etcd/clusterTypes';
 import { parseEndpoints } from '../../core/etcd/endpoint';
+import type { EtcdReader } from '../../core/etcd/etcdStore';
 import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 
 type Place = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl'>;

@@ -4,10 +4,9 @@ import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
+import { isRecord } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
-import { isRecord } from '../../core/base/isRecord';
-import { statRegularFile } from '../../core/base/regularFile';
-import { readTextFile } from '../../core/base/textFile';
+import { readTextFile, statRegularFile } from '../../core/base/regularFile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { parseConnections } from './parseConnections';
 

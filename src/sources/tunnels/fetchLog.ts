@@ -1,7 +1,7 @@
 /** Copies the write-ahead log of a member through ssh, with commands that only read. */
 
-import { replacePrivateFile } from '../../core/base/partialFiles';
-import { shellWord } from '../../core/base/shellWord';
+import { replacePrivateFile } from '../../core/base/ownFiles';
+import { shellWord } from '../../core/base/safeText';
 import { collectFromDistributions } from '../../core/nodes/distributions';
 import { type ProgramTools, programError } from './programs';
 import { openRootShell, rootError } from './rootShell';

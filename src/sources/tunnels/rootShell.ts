@@ -4,9 +4,9 @@
  */
 
 import { getOrCreate } from '../../core/base/collections';
+import { Limiter } from '../../core/base/concurrency';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../core/base/errors';
-import { Limiter } from '../../core/base/limiter';
-import { singleQuoted } from '../../core/base/shellWord';
+import { singleQuoted } from '../../core/base/safeText';
 import type { SudoRefusal, TunnelReason } from '../../report/errors/texts/tunnelTexts';
 import { oneQuestion } from './askpass';
 import { HostShell } from './hostShell';

@@ -5,7 +5,7 @@
 
 import { getOrCreate } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Endpoint, LocalAddress, Route, Transport } from '../../core/etcd';
+import type { Endpoint, LocalAddress, Route, Transport } from '../../core/etcd/endpoint';
 import { type Destination, maxStartMilliseconds, programError } from './programs';
 
 export interface ForwardListener {

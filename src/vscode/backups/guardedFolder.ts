@@ -1,4 +1,4 @@
-import { removeOwnFolder } from '../../core/base/ownNames';
+import { removeOwnFolder } from '../../core/base/ownFiles';
 import { makeTemporaryFolder, type TemporaryFolder } from '../../sources/files/temporaryFolder';
 import { startGuard } from '../../sources/tunnels/programs';
 

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { noteProcess } from '../../core/base/folderProcess';
-import type { SnapshotStore } from '../../core/snapshot';
+import { noteProcess } from '../../core/base/ownFiles';
+import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { type EtcdPrograms, findEtcdPrograms, restorePrivateMember } from '../../sources/backups/privateMember';

@@ -6,7 +6,7 @@ import { type RebuildButton, rebuildCapability } from '../../capabilities/backup
 import { filesOf } from '../../capabilities/backups/rebuild/earlierMoment';
 import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
 import { runCapability } from '../../capabilities/runCapability';
-import { isRecord } from '../../core/base/isRecord';
+import { isRecord } from '../../core/base/collections';
 import { commands } from '../../manifest/commands';
 import { prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';

@@ -5,13 +5,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { FileSource } from '../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import {
-  type BackupPart,
-  chooseParts,
-  findStore,
-  listEnds,
-  parsePart,
-} from '../../core/snapshot/increments/backupParts';
+import { type BackupPart, chooseParts, findStore, listEnds, parsePart } from '../../core/snapshot/backupParts';
 import { commands } from '../../manifest/commands';
 import { views } from '../../manifest/ids';
 import { isFile, type LogSources, sourceKind } from '../../report/connectionConfiguration';

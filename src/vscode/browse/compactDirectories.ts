@@ -1,5 +1,5 @@
 import { type CallOptions, prefixEnd, prefixRange, type RangeRequest } from '../../core/base/keyValue';
-import { type Delimiters, delimitersFrom, nextDelimiter } from '../../core/keyspace/delimiters';
+import { type Delimiters, delimitersFrom, nextDelimiter } from '../../core/keyspace/keyPattern';
 import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
 
 /** Maximum number of directories in a level that are compacted. A level with more directories is shown unchanged. */

@@ -11,9 +11,13 @@ import { emptyBytes, startsWithBytes } from '../../core/base/bytes';
 import type { Disposable } from '../../core/base/disposable';
 import { throwIfAborted } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
-import { type KeyspaceReader, maxRangesTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
-import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
-import { isInRange } from '../../core/keyspace/partition';
+import type { LevelChild, LevelCursor } from '../../core/keyspace/keyReads';
+import {
+  isInRange,
+  type KeyspaceReader,
+  maxRangesTogether,
+  readerAtRevision,
+} from '../../core/keyspace/keyspaceReader';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { PageSource } from './levelPages';
 import {

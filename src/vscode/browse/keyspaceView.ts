@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
+import { type Disposable, DisposableOwner, Emitter } from '../../core/base/disposable';
 import { contextKeys, views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { setContext } from '../shared/commandRegistry';

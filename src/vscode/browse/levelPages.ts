@@ -2,14 +2,17 @@
 
 import { emptyBytes } from '../../core/base/bytes';
 import type { CallOptions } from '../../core/base/keyValue';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { childOfKey, chooseLevel, type LevelCursor } from '../../core/keyspace/level';
-import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
-import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/keyspace/pageBefore';
-import type { Span } from '../../core/keyspace/partition';
+import { childOfKey, chooseLevel, type LevelCursor } from '../../core/keyspace/keyReads';
+import type { KeyspaceReader, Span } from '../../core/keyspace/keyspaceReader';
+import {
+  type LevelPage,
+  listLevel,
+  listPageBefore,
+  type PageBefore,
+  startOfPageBefore,
+} from '../../core/keyspace/listLevel';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
-import { registryOfKey } from '../../core/kubernetes/registryPath';
-import { usualDirectories } from '../../core/kubernetes/usualDirectories';
+import { registryOfKey, usualDirectories } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';
 import { listTopLevel } from './topLevel';
 import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, type TreeLayout } from './treeNode';

@@ -6,12 +6,16 @@ import {
   delimitersFrom,
   parentOf,
   withoutDelimiter,
-} from '../../core/keyspace/delimiters';
-import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
+} from '../../core/keyspace/keyPattern';
+import type { LevelChild, LevelCursor } from '../../core/keyspace/keyReads';
+import {
+  type KeyspaceReader,
+  maxRangesTogether,
+  type Span,
+  sharedPrefixLength,
+} from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
-import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
-import { type Span, sharedPrefixLength } from '../../core/keyspace/partition';
 import { compactDirectories } from './compactDirectories';
 
 export interface TopLevelOptions extends CallOptions {

@@ -9,8 +9,8 @@ import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../c
 import { firstNotBefore } from '../../core/base/collections';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
+import type { LevelCursor } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { LevelCursor } from '../../core/keyspace/level';
 import type { LevelPage } from '../../core/keyspace/listLevel';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
 

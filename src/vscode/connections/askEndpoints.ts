@@ -139,7 +139,7 @@ function writtenSchemes(parts: readonly string[]): readonly string[] {
  * be sent unencrypted.
  */
 async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefined> {
-  const { detectTls } = await import('../../core/etcd');
+  const { detectTls } = await import('../../core/etcd/openEtcd');
   const answers = await Promise.all(
     parts.slice(0, maxProbed).map(part => detectTls(part, { timeoutMilliseconds: detectionTimeout })),
   );

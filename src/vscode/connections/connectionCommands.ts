@@ -5,7 +5,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isRecord } from '../../core/base/isRecord';
+import { isRecord } from '../../core/base/collections';
 import { commands } from '../../manifest/commands';
 import { extensionId, keyScheme, views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';

@@ -2,8 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import { type KeyFile, readKeyFile } from '../../capabilities/encryption/atRest/readConfiguration';
-import { isRecord } from '../../core/base/isRecord';
-import type { KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
+import { isRecord } from '../../core/base/collections';
+import type { KmsProvider } from '../../core/encryption/encryptionConfiguration';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import type { Connection } from '../shared/connections/connection';
 import type { SnapshotKeys } from '../shared/connections/snapshot/snapshotList';

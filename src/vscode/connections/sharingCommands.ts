@@ -2,9 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { presentItems } from '../../core/base/collections';
-import { isRecord } from '../../core/base/isRecord';
-import { readTextFile } from '../../core/base/textFile';
+import { isRecord, presentItems } from '../../core/base/collections';
+import { readTextFile } from '../../core/base/regularFile';
 import { views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { numberText, shortened } from '../../report/messageText';

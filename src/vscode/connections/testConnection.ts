@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
+import { collectMembers } from '../../core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '../../core/health/healthFacts';
-import { collectMembers } from '../../core/health/members/collectMembers';
-import { hasSharedEndpoint } from '../../core/health/members/quorum';
+import { hasSharedEndpoint } from '../../core/health/memberState';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { AnswerOf } from '../../capabilities/answer';
 import { type DiagnosisButton, diagnoseCapability } from '../../capabilities/diagnosis';
 import { runCapability } from '../../capabilities/runCapability';
-import { isRecord } from '../../core/base/isRecord';
+import { isRecord } from '../../core/base/collections';
 import { commands } from '../../manifest/commands';
 import { about } from '../../report/buttons';
 import { shortened } from '../../report/messageText';

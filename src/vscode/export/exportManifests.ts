@@ -4,7 +4,7 @@ import type { AnswerOf } from '../../capabilities/answer';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { headerOf, manifestsCapability, omissionLines } from '../../capabilities/export';
 import { emptyBytes } from '../../core/base/bytes';
-import type { ManifestList } from '../../core/kubernetes';
+import type { ManifestList } from '../../core/kubernetes/manifests';
 import { lastSegment } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
 import { shownSource } from '../shared/connections/connectedSource';

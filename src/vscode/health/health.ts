@@ -14,10 +14,9 @@ import {
   recountedAudit,
   type Wording,
 } from '../../capabilities/health';
-import { DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
+import { DisposableOwner, Emitter } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
-import type { HealthReport } from '../../core/health/healthReport';
+import type { HealthReport } from '../../core/health/checkHealth';
 import { placeOf } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';

@@ -8,7 +8,7 @@ import {
   type Wording,
 } from '../../capabilities/health';
 import type { EtcdscopeError } from '../../core/base/errors';
-import type { CheckStatus } from '../../core/health/healthReport';
+import type { CheckStatus } from '../../core/health/checkResult';
 import { commands } from '../../manifest/commands';
 import { problemText } from '../../report/errors/problemText';
 import { numberText } from '../../report/messageText';

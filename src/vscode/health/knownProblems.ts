@@ -1,6 +1,7 @@
 import type { HealthOutcome } from '../../capabilities/health';
-import { alwaysThreatensService, isAboutExposure } from '../../core/health/checkTraits';
-import type { CheckId, CheckStatus } from '../../core/health/healthReport';
+import type { CheckId } from '../../core/health/checkHealth';
+import { alwaysThreatensService, isAboutExposure } from '../../core/health/checkHealth';
+import type { CheckStatus } from '../../core/health/checkResult';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;
 

@@ -7,8 +7,8 @@ import {
   type OverviewButton,
   overviewView,
 } from '../../capabilities/health';
+import { isRecord } from '../../core/base/collections';
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
-import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
 import { about } from '../../report/buttons';
 import { isCluster, sourceKind } from '../../report/connectionConfiguration';

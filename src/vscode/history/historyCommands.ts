@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { changedFields, type RevisionRow, type SourcedRevision } from '../../capabilities/history';
-import { lineOfChange } from '../../core/kubernetes/blame/fieldLines';
-import { readNodesInThread } from '../../core/kubernetes/thread';
+import { lineOfChange } from '../../core/kubernetes/fieldBlame';
+import { readNodesInThread } from '../../core/kubernetes/textThread';
 import { commands } from '../../manifest/commands';
 import { lastSegment } from '../../report/keyInput';
 import { numberText } from '../../report/messageText';

@@ -6,7 +6,7 @@ import { plannedDeletion, tooManyText } from '../../capabilities/keys/deletionCh
 import { maxUndoBytes } from '../../capabilities/keys/undoableWrite';
 import { latin1FromBytes } from '../../core/base/bytes';
 import type { ChangePlan } from '../../core/writes/changePlan';
-import { planDeletion } from '../../core/writes/planDeletion';
+import { planDeletion } from '../../core/writes/undo';
 import { commands } from '../../manifest/commands';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';

@@ -4,7 +4,7 @@ import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { skippedSentences } from '../../capabilities/search/skippedValues';
 import { concatBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
-import type { MoveRequest } from '../../core/writes/moveKeys';
+import type { MoveRequest } from '../../core/writes/changeJournal';
 import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { createReplacer, planReplacements, reviewedCopies } from '../shared/replacements/planReplacements';

@@ -8,7 +8,7 @@ import { isObjectKey } from '../../capabilities/values/documentFormat';
 import { presentItems } from '../../core/base/collections';
 import { hasCode, throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
-import { readPast } from '../../core/keyspace/readKey';
+import { readPast } from '../../core/keyspace/keyReads';
 import type { UndoResult } from '../../core/writes/undo';
 import { commands } from '../../manifest/commands';
 import { errorSentence } from '../../report/errors/errorSentences';

@@ -1,6 +1,5 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { leftIn } from '../../core/base/ownNames';
-import { sharedFolder } from '../../core/base/workNotes';
+import { leftIn, sharedFolder } from '../../core/base/ownFiles';
 import type { Connection } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
 import { followLostWrites } from '../shared/writes/settleWrites';

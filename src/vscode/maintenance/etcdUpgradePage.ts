@@ -1,16 +1,16 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { etcdUpgradeCapability } from '../../capabilities/maintenance';
-import { withPurpose } from '../../core/base/regularFile';
-import { readTextFile } from '../../core/base/textFile';
+import { readTextFile, withPurpose } from '../../core/base/regularFile';
+import { collectMembers } from '../../core/health/collectMembers';
 import type { ClusterFacts } from '../../core/health/healthFacts';
-import { collectMembers } from '../../core/health/members/collectMembers';
 import {
   clusterRelease,
   type MemberConfiguration,
+  type MemberRecords,
+  readMemberRecords,
   upgradeTargets,
-} from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';
-import { type MemberRecords, readMemberRecords } from '../../core/operations/etcdUpgrade/memberRecords';
+} from '../../core/operations/checkEtcdUpgrade';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';

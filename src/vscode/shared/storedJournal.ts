@@ -8,9 +8,8 @@ import {
 } from '../../capabilities/history/whatChanged/journal';
 import { conditionSentences } from '../../capabilities/history/whatChanged/journalSentences';
 import { presentItems } from '../../core/base/collections';
-import { DisposableOwner } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
-import type { ClusterCondition } from '../../core/health/members/quorum';
+import { DisposableOwner, Emitter } from '../../core/base/disposable';
+import type { ClusterCondition } from '../../core/health/memberState';
 import { errorSummary } from '../../report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
 

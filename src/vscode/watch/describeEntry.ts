@@ -1,8 +1,8 @@
 import type { OpenedValue, OpenOptions } from '../../capabilities/encryption/atRest/atRestValues';
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
-import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
-import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
-import { type describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
+import { isEncryptedAtRest } from '../../core/kubernetes/atRestLabel';
+import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/describeChange';
+import { type describeChange, describeDecryptedChange } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 

@@ -1,5 +1,5 @@
 import { shortTimeSpan } from '../../capabilities/history/timeSpanTexts';
-import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import { textLanguage } from '../../report/messageText';
 
 /** The maximum number of revisions whose times are kept. A screen shows fewer than a hundred. */

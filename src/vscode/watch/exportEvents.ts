@@ -1,7 +1,7 @@
 import { textFromBytes } from '../../core/base/bytes';
 import { batchesOf } from '../../core/base/collections';
 import { keyText } from '../../core/keyspace/keyText';
-import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
+import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';

@@ -1,5 +1,5 @@
+import { isRecord } from '../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';

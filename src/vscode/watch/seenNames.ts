@@ -1,4 +1,4 @@
-import { hasAt } from '../../core/kubernetes/atRest/atRestLabel';
+import { hasAt } from '../../core/kubernetes/atRestLabel';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { maxChoices } from '../../protocol/watch';
 import { nameOfKey } from './listEntry';

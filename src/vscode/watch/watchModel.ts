@@ -1,5 +1,5 @@
 import { latin1FromBytes } from '../../core/base/bytes';
-import type { WatchEvent } from '../../core/etcd';
+import type { WatchEvent } from '../../core/etcd/watchKeys';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import {
   type ChangeKind,

@@ -1,9 +1,11 @@
 import type { Disposable } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/emitter';
+import { Emitter } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
-import type { EtcdReader, HistoryMark, WatchUpdate } from '../../core/etcd';
-import { minCostlyRevisions } from '../../core/keyspace/history/replayLimits';
+import type { HistoryMark } from '../../core/etcd/clusterTypes';
+import type { EtcdReader } from '../../core/etcd/etcdStore';
+import type { WatchUpdate } from '../../core/etcd/watchKeys';
+import { minCostlyRevisions } from '../../core/keyspace/writeHistory';
 import type { Mark } from './listEntry';
 import type { WatchModel } from './watchModel';
 

@@ -9,7 +9,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { decodeValue } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { type AnyObject, type RecordedWrite, recordedWrites } from '../../support/recordedIncidents';
 import { compare, inOwnProcess, type Work } from '../../support/sideBySide';
 import { guardedPut, LogWriter, message } from '../../unit/core/snapshot/logWriter';

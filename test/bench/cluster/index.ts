@@ -7,10 +7,10 @@
  * ETCDSCOPE_ETCD chooses the version.
  */
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { dashboardCost } from './dashboardCost';
 

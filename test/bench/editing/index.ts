@@ -12,12 +12,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeDocument } from '../../../src/capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../src/capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew, renderYaml } from '../../../src/core/kubernetes';
-import { shapeOfKind } from '../../../src/core/kubernetes/editing/fieldShapes';
-import { ObjectText } from '../../../src/core/kubernetes/editing/objectText';
-import { cursorAt, proposalsAt } from '../../../src/core/kubernetes/editing/proposals';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { ObjectText, shapeOfKind } from '../../../src/core/kubernetes/fieldShapes';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { cursorAt, proposalsAt } from '../../../src/core/kubernetes/proposals';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { prepareValidation } from '../../../src/core/kubernetes/thread/index';
+import { renderYaml } from '../../../src/core/kubernetes/renderValue';
+import { prepareValidation } from '../../../src/core/kubernetes/textThread';
 
 const rounds = 15;
 const linesOfContainer = 50;

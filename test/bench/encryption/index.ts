@@ -11,10 +11,12 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
+import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../src/core/encryption/configurationText';
+import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { seededRandom } from '../../support/seededRandom';
 import { compare, inOwnProcess } from '../../support/sideBySide';

@@ -7,8 +7,8 @@
  */
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { countKeys } from '../../../src/core/keyspace/keyReads';
 import { startEtcd } from '../../support/etcd';
 import { compare, inOwnProcess } from '../../support/sideBySide';
 

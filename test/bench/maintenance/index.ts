@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { compare, type Figures, inOwnProcess, timed } from '../../support/sideBySide';

@@ -4,7 +4,8 @@
  *   npm run bench -- reach [repetitions]
  */
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { listLevel } from '../../../src/core/keyspace/listLevel';
 import { sshForwarder } from '../../../src/sources/tunnels/ssh';
 import { Tunnels } from '../../../src/sources/tunnels/tunnels';

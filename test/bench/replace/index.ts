@@ -8,7 +8,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { startEtcd } from '../../support/etcd';
 
 const rounds = 3;

@@ -7,7 +7,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { closeAllEditors, waitForEditorText } from '../../e2e/support/editor';
 import { clickRow } from '../../e2e/support/pointer';
 import { expandRow, goToDirectory, openViewContainer, treeRow } from '../../e2e/support/tree';

@@ -5,7 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { panelPage } from '../../e2e/support/panel';
 import { enterText, quickInput, runCommand } from '../../e2e/support/quickInput';
 import { openViewContainer, treeRow } from '../../e2e/support/tree';

@@ -1,5 +1,5 @@
 import type { KeyRange } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { WatchModel } from '../../../src/vscode/watch/watchModel';
 import { WatchRun } from '../../../src/vscode/watch/watchRun';

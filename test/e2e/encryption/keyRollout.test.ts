@@ -3,12 +3,15 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { allKeyNames } from '../../../src/core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { rolloutStage } from '../../../src/core/encryption/rollout/rolloutStage';
-import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../src/core/encryption/configurationText';
+import { allKeyNames } from '../../../src/core/encryption/encryptionConfiguration';
+import { rolloutStage } from '../../../src/core/encryption/keyUse';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';

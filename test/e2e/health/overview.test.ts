@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { putKubernetesKeys } from '../../support/overviewKnowledge';

@@ -1,4 +1,4 @@
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { fillQuota, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';

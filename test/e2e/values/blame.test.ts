@@ -1,5 +1,5 @@
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedEvents } from '../../support/kubernetesA';
 import { activeEditor } from '../support/editor';

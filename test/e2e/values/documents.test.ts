@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { editorText, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from '../support/editor';

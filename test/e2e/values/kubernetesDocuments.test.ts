@@ -1,4 +1,5 @@
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 import { activeEditor, replaceLine, waitForActiveTab, waitForDirty, waitForEditorText } from '../support/editor';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { encodeNew } from '../../../src/core/kubernetes';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';

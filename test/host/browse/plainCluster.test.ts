@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { commands } from '../../../src/manifest/commands';
 import { errorSentence } from '../../../src/report/errors/errorSentences';
 import { drop } from '../../../src/vscode/browse/drop';

@@ -3,7 +3,7 @@ import { mock } from 'node:test';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { DisposableStore } from '../../../src/core/base/disposable';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
 import { keepTreesCurrent } from '../../../src/vscode/browse/live/keepTreesCurrent';
 import { findStateDecoration } from '../../../src/vscode/browse/rowDecorations';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { clusterSource } from '../../../src/capabilities/source';
-import { openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { conditionOf } from '../../../src/core/health/members/quorum';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { conditionOf } from '../../../src/core/health/memberState';
 import { connectionItem } from '../../../src/vscode/browse/connectionItem';
 import { conditionItem } from '../../../src/vscode/browse/otherItems';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { desktopCases } from '../../support/etcd/desktopCertificates';
 import { connectSoon, setConnections } from '../testConnections';

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { removeLeftFiles } from '../../../src/core/base/partialFiles';
+import { removeLeftFiles } from '../../../src/core/base/ownFiles';
 import { cleanUp } from '../../../src/vscode/shared/earlierWindows';
 import { Log } from '../../../src/vscode/shared/log';
 import { startWork } from '../../support/startWork';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { ClusterStatus, type ClusterVerdict } from '../../../src/vscode/shared/connections/clusterStatus';
 import { Log } from '../../../src/vscode/shared/log';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { known } from '../../../src/core/health/healthFacts';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId, panels } from '../../../src/manifest/ids';

@@ -4,7 +4,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../src/core/writes/changePlan';
-import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
+import { linksOf } from '../../../src/core/writes/objectIdentities';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { ownedObjects } from '../../support/ownedObjects';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import { commands } from '../../../src/manifest/commands';
 import type { AnyReport } from '../../../src/report/reportView';
 import { assertSome, eventually } from '../../support/eventually';

@@ -11,7 +11,7 @@ import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import { detailTexts } from '../../../src/capabilities/keys/objectDetailTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { describeChange } from '../../../src/core/kubernetes';
+import { describeChange } from '../../../src/core/kubernetes/describeChange';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commandList } from '../../../src/manifest/commandList';
 import { type CommandName, commands } from '../../../src/manifest/commands';

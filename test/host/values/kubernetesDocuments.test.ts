@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
-import { decodeValue, encodeEdit, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '../../../src/core/kubernetes/json';
+import { renderYaml } from '../../../src/core/kubernetes/renderValue';
 import { commands } from '../../../src/manifest/commands';
 import { settings } from '../../../src/manifest/ids';
 import { type DocumentFormat, uriFromKey } from '../../../src/vscode/shared/targets/keyUri';

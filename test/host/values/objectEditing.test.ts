@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew, type JsonObject } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commands } from '../../../src/manifest/commands';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';

@@ -4,7 +4,7 @@ import type { ClusterChange } from '../../../src/capabilities/clusterChange';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { applyNow } from '../../support/applyNow';
 import { runCommandLine } from '../../support/commandLine';

@@ -9,11 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { presentItems } from '../../../src/core/base/collections';
 import { hasCode } from '../../../src/core/base/errors';
-import { openSnapshot, readDatabaseLayout } from '../../../src/core/snapshot';
-import { openForReading } from '../../../src/core/snapshot/openSnapshot';
-import { keyClasses } from '../../../src/core/snapshot/rebuild/chooseKeys';
-import { isCertain, type RebuildAccount } from '../../../src/core/snapshot/rebuild/rebuildFile';
-import { rebuildSnapshot } from '../../../src/core/snapshot/rebuild/rebuildSnapshot';
+import { openForReading, openSnapshot } from '../../../src/core/snapshot/openSnapshot';
+import { isCertain, keyClasses, type RebuildAccount } from '../../../src/core/snapshot/rebuildAccount';
+import { rebuildSnapshot } from '../../../src/core/snapshot/rebuildSnapshot';
+import { readDatabaseLayout } from '../../../src/core/snapshot/snapshotDescription';
 import {
   assertWorks,
   type DeadMember,

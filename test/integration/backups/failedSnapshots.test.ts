@@ -6,9 +6,10 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { BinaryWriter, WireType, writeBytes } from '../../../src/core/etcd/wire';
-import { type SaveProgress, saveSnapshot } from '../../../src/core/operations';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { BinaryWriter, WireType, writeBytes } from '../../../src/core/etcd/internal/wire';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { type SaveProgress, saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import {
   type HostileServer,
   type RunningEtcd,

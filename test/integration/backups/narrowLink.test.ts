@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { runCommandLine } from '../../support/commandLine';
 import { type StartedEtcd, withEtcd } from '../../support/etcd';
 import { fillQuota } from '../../support/etcd/fillQuota';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { prepareBackup } from '../../../src/capabilities/diagnosis/repair/prepareData';
 import { type Survey, withSession } from '../../../src/capabilities/diagnosis/repair/surveyNodes';
-import { describeSnapshot } from '../../../src/core/snapshot';
+import { describeSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { openNodes } from '../../../src/sources/nodes/openNodes';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';

@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText as bytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
-import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { runCommandLine } from '../../support/commandLine';
 import {
   etcdVersionUnderTest,

@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { latin1FromBytes } from '../../../src/core/base/bytes';
-import { leaseEntry } from '../../../src/core/snapshot/rebuild/writeSnapshot';
+import { leaseEntry } from '../../../src/core/snapshot/internal/rebuild/writeSnapshot';
 import { runCommandLine } from '../../support/commandLine';
 import { etcdVersionUnderTest, startEtcd } from '../../support/etcd';
 import { withRestored } from '../../support/etcd/deadMember';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import type { ReportView } from '../../../src/report/reportView';
 import { runCommandLine } from '../../support/commandLine';
 import { rejectsWith } from '../../support/etcd/rejectsWith';

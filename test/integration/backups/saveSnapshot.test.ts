@@ -8,8 +8,9 @@ import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText, hexFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { type SaveProgress, saveSnapshot } from '../../../src/core/operations';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { type SaveProgress, saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import { type RunningEtcd, restoreSnapshot, startEtcd, withEtcd } from '../../support/etcd';
 import { privateFileMode } from '../../support/windows';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
 import { withEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { NamespaceLayout } from '../../../src/vscode/browse/byNamespace/namespaceLayout';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { createHandshakeOptions } from '../../../src/core/etcd/tls/connectTls';
+import { createHandshakeOptions } from '../../../src/core/etcd/connectTls';
 import { ended } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { desktopCases } from '../../support/etcd/desktopCertificates';

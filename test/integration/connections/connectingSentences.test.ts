@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
-import { openEtcd, type TlsOptions } from '../../../src/core/etcd';
+import type { TlsOptions } from '../../../src/core/etcd/clusterTypes';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import { errorTexts } from '../../../src/report/errors/errorTexts';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';

@@ -5,9 +5,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectFacts } from '../../../src/core/health/checkHealth';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { runCommandLine } from '../../support/commandLine';
 import {

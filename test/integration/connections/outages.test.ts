@@ -1,7 +1,7 @@
 /** How a connection follows its cluster through an outage. What the tree shows then: test/e2e/outage.test.ts. */
 import assert from 'node:assert/strict';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
 import { writerKey } from '../../../src/core/etcd/writerKey';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { connectionThroughKubectl } from '../../../src/sources/tunnels/foundConnection';
 import { listContexts, listEtcdPods } from '../../../src/sources/tunnels/kubectl';

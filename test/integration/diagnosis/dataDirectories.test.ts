@@ -3,7 +3,7 @@ import { cp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
-import { readDataDirectory } from '../../../src/core/diagnosis/files/dataDirectory';
+import { readDataDirectory } from '../../../src/core/diagnosis/internal/files/dataDirectory';
 import { runCommandLine } from '../../support/commandLine';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
 import { fillLogFile } from '../../support/etcd/fillLogFile';

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { inspect } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { type KmsEncrypt, sealAtRest } from '../../../src/core/encryption/atRestCiphers';
 import {
   createEncryptionConfiguration,
   type KmsPlugin,
-} from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { followKeyUse, type KeyUseReport } from '../../../src/core/encryption/rollout/followKeyUse';
-import { namesOfKey, nextRolloutFile } from '../../../src/core/encryption/rollout/rolloutStage';
-import { type KmsEncrypt, sealAtRest } from '../../../src/core/encryption/sealAtRest';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+  parseEncryptionConfiguration,
+} from '../../../src/core/encryption/configurationText';
+import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
+import { followKeyUse, type KeyUseReport, namesOfKey, nextRolloutFile } from '../../../src/core/encryption/keyUse';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 

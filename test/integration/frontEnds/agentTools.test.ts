@@ -7,14 +7,17 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { tools } from '../../../src/agents/toolList';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { currentRevision } from '../../../src/core/keyspace/countKeys';
-import { encodeNew } from '../../../src/core/kubernetes';
+import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../src/core/encryption/configurationText';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { currentRevision } from '../../../src/core/keyspace/keyReads';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { saveSnapshot } from '../../../src/core/operations';
+import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import { commandLinePath, plainEnvironment } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { putStoredKeys } from '../../support/kubernetesA';

@@ -4,9 +4,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
+import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../src/core/encryption/configurationText';
 import { type Ended, type Environment, runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 

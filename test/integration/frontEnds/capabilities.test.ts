@@ -10,7 +10,7 @@ import type { Source } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { writerKey } from '../../../src/core/etcd/writerKey';
-import { saveSnapshot } from '../../../src/core/operations';
+import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import { sourceKind } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { gatherDiagnostics } from '../../../src/sources/diagnostics';

@@ -11,9 +11,9 @@ import { parseXml } from '@rgrove/parse-xml';
 import { parse, parseAllDocuments } from 'yaml';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
-import { readKey } from '../../../src/core/keyspace/readKey';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { countKeys, readKey } from '../../../src/core/keyspace/keyReads';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import {
   commandLinePath,

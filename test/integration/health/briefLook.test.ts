@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { loadOf, loadReport } from '../../../src/capabilities/health/load/loadView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { openEtcd } from '../../../src/core/etcd';
-import { beginLoad } from '../../../src/core/health/members/measureLoad';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { beginLoad } from '../../../src/core/health/judgeMembers';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 

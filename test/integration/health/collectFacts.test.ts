@@ -5,13 +5,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { findRevisionGap } from '../../../src/core/health/clusterFacts';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import type { HealthCheck } from '../../../src/core/health/checkHealth';
+import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { collectMembers, findRevisionGap } from '../../../src/core/health/collectMembers';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import type { HealthCheck } from '../../../src/core/health/healthReport';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { Deadline } from '../../../src/core/health/members/deadline';
+import { Deadline } from '../../../src/core/health/memberState';
 import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startRefusingProxy, withEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import type { HealthReport } from '../../../src/core/health/healthReport';
-import { Sampling } from '../../../src/core/health/kubernetes/sampling';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import type { HealthReport } from '../../../src/core/health/checkHealth';
+import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { Sampling } from '../../../src/core/health/internal/kubernetes/sampling';
 import { type Production, startProduction } from '../../support/production/startProduction';
 import { startTcpProxy } from '../../support/tcpProxy';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { LiveMembers } from '../../../src/vscode/health/liveMembers';
 import type { Services } from '../../../src/vscode/shared/services';
 import { startEtcd } from '../../support/etcd';

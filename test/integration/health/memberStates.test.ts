@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { Etcd3 } from 'etcd3';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import type { EtcdStore } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { defaultThresholds } from '../../../src/core/health/checkResult';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import type { DashboardView } from '../../../src/report/membersView';
 import { askMembers } from '../../../src/sources/diagnostics/askMembers';
 import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';

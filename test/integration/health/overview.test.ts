@@ -3,8 +3,9 @@ import { healthCapability } from '../../../src/capabilities/health/checks/health
 import type { HealthOutcome } from '../../../src/capabilities/health/checks/healthOutcome';
 import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
 import { clusterSource } from '../../../src/capabilities/source';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectMembers } from '../../../src/core/health/collectMembers';
 import type { AnyReport } from '../../../src/report/reportView';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

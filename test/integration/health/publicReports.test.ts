@@ -21,28 +21,23 @@ import { spaceView } from '../../../src/capabilities/maintenance/space/spaceView
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { findRevisionGap } from '../../../src/core/health/clusterFacts';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { defaultThresholds } from '../../../src/core/health/checkResult';
+import { collectMembers, findRevisionGap } from '../../../src/core/health/collectMembers';
 import type { ClusterFacts } from '../../../src/core/health/healthFacts';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { Deadline } from '../../../src/core/health/members/deadline';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
-import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
-import { searchValues } from '../../../src/core/inspection/search/searchValues';
-import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
-import { liveHistory } from '../../../src/core/keyspace/history/liveHistory';
+import { Deadline } from '../../../src/core/health/memberState';
+import { findLeftovers } from '../../../src/core/inspection/findLeftovers';
+import { measureSpace } from '../../../src/core/inspection/measureSpace';
+import { searchValues } from '../../../src/core/inspection/searchValues';
+import { liveHistory } from '../../../src/core/keyspace/liveHistory';
 import { findLocks } from '../../../src/core/keyspace/locks';
-import {
-  planFreeSpace,
-  planMemberChange,
-  planOf,
-  runPlan,
-  saveSnapshot,
-  snapshotSources,
-} from '../../../src/core/operations';
-import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot';
+import { planFreeSpace, planOf } from '../../../src/core/operations/planFreeSpace';
+import { planMemberChange } from '../../../src/core/operations/planMembers';
+import { runPlan } from '../../../src/core/operations/runPlan';
+import { saveSnapshot, snapshotSources } from '../../../src/core/operations/saveSnapshot';
+import { describeSnapshot, openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { GapMemory } from '../../../src/vscode/health/dashboard/clusterMemory';

@@ -4,9 +4,9 @@ import { healthReport } from '../../../src/capabilities/health/checks/healthRepo
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { EtcdStore } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { planMemberChange } from '../../../src/core/operations';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { planMemberChange } from '../../../src/core/operations/planMembers';
 import type { Button } from '../../../src/report/buttons';
 import type { ReportFinding } from '../../../src/report/reportView';
 import { examine } from '../../../src/vscode/health/examine';

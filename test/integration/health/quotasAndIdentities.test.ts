@@ -7,11 +7,10 @@ import { healthReport } from '../../../src/capabilities/health/checks/healthRepo
 import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
-import type { EtcdStore } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import { planFreeSpace } from '../../../src/core/operations';
+import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
 import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';

@@ -7,9 +7,10 @@ import { lastWriteText } from '../../../src/capabilities/history/blame/blameText
 import { readKeyStates } from '../../../src/capabilities/history/blame/keyStates';
 import type { Source } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { saveSnapshot } from '../../../src/core/operations';
-import { openSnapshot } from '../../../src/core/snapshot';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
+import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 import { runToResult } from '../../support/runInTest';

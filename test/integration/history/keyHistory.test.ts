@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keyHistory } from '../../../src/capabilities/history/keyHistory';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openWriteAheadLog } from '../../../src/core/snapshot';
+import { openWriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { whatChanged } from '../../../src/core/inspection/whatChanged';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 

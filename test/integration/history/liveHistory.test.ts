@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { type KeyHistory, type KeyRevision, liveHistory } from '../../../src/core/keyspace/history/liveHistory';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { type KeyHistory, type KeyRevision, liveHistory } from '../../../src/core/keyspace/liveHistory';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 
 const key = bytesFromText('/registry/configmaps/default/changing');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { whatChangedCapability } from '../../../src/capabilities/history/whatChanged/whatChangedCapability';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
-import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { whatChanged } from '../../../src/core/inspection/whatChanged';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { runToResult } from '../../support/runInTest';

@@ -3,10 +3,10 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { removeLeftFolders } from '../../../src/core/base/ownNames';
-import { removeLeftFiles } from '../../../src/core/base/partialFiles';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { countKeys } from '../../../src/core/keyspace/countKeys';
+import { removeLeftFiles, removeLeftFolders } from '../../../src/core/base/ownFiles';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { countKeys } from '../../../src/core/keyspace/keyReads';
 import {
   type InterruptedChange,
   interruptedChanges,

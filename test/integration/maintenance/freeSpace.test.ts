@@ -3,9 +3,12 @@ import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/
 import { defragmentCapability } from '../../../src/capabilities/maintenance/operations/stepCapabilities';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/operations';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectFacts } from '../../../src/core/health/checkHealth';
+import { checkPlan } from '../../../src/core/operations/plan';
+import { planFreeSpace, planOf } from '../../../src/core/operations/planFreeSpace';
+import { runPlan } from '../../../src/core/operations/runPlan';
 import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd, withEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';
 import { onceConnected } from '../../support/etcd/startEtcd';

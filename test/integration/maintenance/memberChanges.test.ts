@@ -1,15 +1,12 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { launchCommand } from '../../../src/core/nodes/drivers/launchCommand';
-import {
-  type MemberChange,
-  type PlanReport,
-  planMemberChange,
-  type RunPlanOptions,
-  runPlan,
-} from '../../../src/core/operations';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
+import type { MemberChange } from '../../../src/core/operations/plan';
+import { planMemberChange } from '../../../src/core/operations/planMembers';
+import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
 import { fillQuota, type RunningEtcd, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import type { GuardedProcess } from '../../support/etcd/guardedProcess';

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openEtcd } from '../../../src/core/etcd';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import { checkEtcdUpgrade, readMemberRecords } from '../../../src/core/operations';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { checkEtcdUpgrade, readMemberRecords } from '../../../src/core/operations/checkEtcdUpgrade';
 import { startEtcd } from '../../support/etcd';
 
 describe('the members in the database of each member @oldEtcd', () => {

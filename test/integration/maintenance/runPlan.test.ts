@@ -5,17 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { doneText } from '../../../src/capabilities/maintenance/operations/stepTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { collectFacts } from '../../../src/core/health/collectFacts';
-import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import {
-  interruptedRun,
-  type PlanReport,
-  type PlanStep,
-  planFreeSpace,
-  type RunPlanOptions,
-  runPlan,
-} from '../../../src/core/operations';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { collectFacts } from '../../../src/core/health/checkHealth';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { interruptedRun, type PlanStep } from '../../../src/core/operations/plan';
+import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
+import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
 import { type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';

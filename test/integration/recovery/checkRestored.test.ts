@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
@@ -10,7 +11,7 @@ import {
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
-} from '../../../src/core/writes/restoration/checkRestored';
+} from '../../../src/core/writes/checkRestored';
 import { type RunningEtcd, startEtcd, startRestorableEtcd } from '../../support/etcd';
 
 interface StoredObject {

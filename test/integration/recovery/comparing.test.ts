@@ -4,11 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { type CompareOptions, compareKeyspaces } from '../../../src/core/keyspace/compare/compareKeyspaces';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { type CompareOptions, compareKeyspaces } from '../../../src/core/keyspace/compareKeyspaces';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { openSnapshot, type SnapshotStore } from '../../../src/core/snapshot';
+import { openSnapshot, type SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
 import { loadKeys } from '../../bench/snapshot/loadKeys';
 import { type RunningEtcd, restoreSnapshot, startEtcd } from '../../support/etcd';
 

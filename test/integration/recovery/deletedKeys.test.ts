@@ -3,12 +3,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { deletedKeys } from '../../../src/core/keyspace/history/deletedKeys';
-import { oldestRevision } from '../../../src/core/keyspace/history/oldestRevision';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { openSnapshot } from '../../../src/core/snapshot';
-import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
+import { deletedKeys, oldestRevision } from '../../../src/core/keyspace/liveHistory';
+import type { SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
+import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describeLogCopy } from '../../../src/capabilities/recovery/logActivity/logCopy';
-import { openEtcd } from '../../../src/core/etcd';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { startEtcd } from '../../support/etcd';
 
 describe('how far back a write-ahead log reaches @oldEtcd', function () {

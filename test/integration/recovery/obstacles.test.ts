@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { objectAt } from '../../../src/core/kubernetes/json';
-import { findObstacles } from '../../../src/core/writes/restoration/obstacles';
-import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
+import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration';
+import { findObstacles } from '../../../src/core/writes/restoreObstacles';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

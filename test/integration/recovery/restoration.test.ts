@@ -2,37 +2,41 @@ import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compare/compareKeyspaces';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compareKeyspaces';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { isInNamespace, isShortLived } from '../../../src/core/kubernetes';
+import { isInNamespace, isShortLived } from '../../../src/core/kubernetes/registryObjects';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { planChanges } from '../../../src/core/writes/changePlan';
-import { holdsWatchedObjects, watchedWith } from '../../../src/core/writes/distinctRevisions';
-import { FormerStates } from '../../../src/core/writes/formerStates';
-import { moveKeys } from '../../../src/core/writes/moveKeys';
-import { planDeletion } from '../../../src/core/writes/planDeletion';
-import { hasApiServer } from '../../../src/core/writes/restoration/apiServers';
-import { linksOf } from '../../../src/core/writes/restoration/objectLinks';
-import { planReturn } from '../../../src/core/writes/restoration/planReturn';
+import { FormerStates } from '../../../src/core/writes/changeJournal';
 import {
+  holdsWatchedObjects,
+  plainCodec,
+  planChanges,
+  type ValueCodec,
+  watchedWith,
+} from '../../../src/core/writes/changePlan';
+import { planReturn } from '../../../src/core/writes/internal/restoration/planReturn';
+import { takenClaims } from '../../../src/core/writes/internal/restoration/takenClaims';
+import { moveKeys } from '../../../src/core/writes/moveKeys';
+import { hasApiServer, linksOf } from '../../../src/core/writes/objectIdentities';
+import {
+  areSameExceptUids,
   carryOutRestoration,
   type FormerKey,
   planRestoration,
   type RestorationPlan,
   type RestorationReport,
-} from '../../../src/core/writes/restoration/restoration';
-import { areSameExceptUids, sameExceptUids } from '../../../src/core/writes/restoration/sameExceptUids';
-import { takenClaims } from '../../../src/core/writes/restoration/takenClaims';
-import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
-import { undoChanges, undoDeletion } from '../../../src/core/writes/undo';
+  sameExceptUids,
+} from '../../../src/core/writes/restoration';
+import { planDeletion, undoChanges, undoDeletion } from '../../../src/core/writes/undo';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { ownedObjects } from '../../support/ownedObjects';
 
-/** What garbage collection and controllers do is described in src/core/writes/restoration/planReturn.ts. */
+/** What garbage collection and controllers do is described in src/core/writes/internal/restoration/planReturn.ts. */
 describe('restoring Kubernetes objects', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;

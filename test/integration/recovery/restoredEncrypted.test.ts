@@ -3,9 +3,9 @@ import type { AtRestValues } from '../../../src/capabilities/encryption/atRest/a
 import { valueCodec } from '../../../src/capabilities/encryption/atRest/connectionCodec';
 import { listComparison } from '../../../src/capabilities/recovery/compare/compareSources';
 import { emptyBytes } from '../../../src/core/base/bytes';
-import { openEtcd } from '../../../src/core/etcd';
-import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
-import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { plainCodec, type ValueCodec } from '../../../src/core/writes/changePlan';
+import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';

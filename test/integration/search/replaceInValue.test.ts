@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { searchValues } from '../../../src/core/inspection/search/searchValues';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { searchValues } from '../../../src/core/inspection/searchValues';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
+import { readSchemaFile } from '../../../src/core/kubernetes/internal/messages/readSchemaFile';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import type { ValueQuery } from '../../../src/core/kubernetes/search/valueQuery';
+import type { ValueQuery } from '../../../src/core/kubernetes/valueQuery';
 import { moveKeys } from '../../../src/core/writes/moveKeys';
 import {
   chosenPlace,

@@ -3,11 +3,15 @@ import type { ObjectForm } from '../../../src/capabilities/values/documentFormat
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import type { KeyValue } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import * as kubernetes from '../../../src/core/kubernetes';
-import { decodeValue, isEditError, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { isEditError } from '../../../src/core/kubernetes/editError';
+import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { type JsonValue, listAt, objectAt } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { renderYaml } from '../../../src/core/kubernetes/renderValue';
 import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
 import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/baseRevision';
@@ -395,7 +399,7 @@ describe('saving a document', function () {
       const before = await objectOf(deployment);
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace(/^ {2}annotations:\n/m, '  annotations:\n    note: theirs\n');
-      await store.put(bytes(deployment), withUnknownField(kubernetes.encodeEdit(theirs, theirText, 'yaml')));
+      await store.put(bytes(deployment), withUnknownField(encodeEdit(theirs, theirText, 'yaml')));
       await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 4'));
       const after = await objectOf(deployment);
       const metadata = withEntriesOf(after, before).metadata as JsonObject;
@@ -412,7 +416,7 @@ describe('saving a document', function () {
       const text = await open(deployment);
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace(/^ {2}replicas: 3$/m, '  replicas: 9');
-      await store.put(bytes(deployment), kubernetes.encodeEdit(theirs, theirText, 'yaml'));
+      await store.put(bytes(deployment), encodeEdit(theirs, theirText, 'yaml'));
       answer = () => true;
       await saveObject(deployment, text, { origin: { ...bases.takeOrigin(uri), isEdited: true } });
       assert.deepEqual([conflicts.length, conflicts[0]?.merged], [1, undefined]);
@@ -423,7 +427,7 @@ describe('saving a document', function () {
       const text = await open(deployment);
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace(/^ {2}replicas: 3$/m, '  replicas: 9');
-      await store.put(bytes(deployment), kubernetes.encodeEdit(theirs, theirText, 'yaml'));
+      await store.put(bytes(deployment), encodeEdit(theirs, theirText, 'yaml'));
       answer = () => false;
       await assert.rejects(saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 4')));
       const merged = conflicts[0]?.merged;
@@ -435,7 +439,7 @@ describe('saving a document', function () {
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace('manager: kube-controller-manager', 'manager: somebody-else');
       const withTheirField = withUnknownField(
-        kubernetes.encodeEdit(theirs, theirText.replace(/replicas: 3$/m, 'replicas: 9'), 'yaml'),
+        encodeEdit(theirs, theirText.replace(/replicas: 3$/m, 'replicas: 9'), 'yaml'),
       );
       await store.put(bytes(deployment), withTheirField);
       answer = () => true;

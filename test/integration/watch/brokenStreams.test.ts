@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
 import { assertIncludes, eventually } from '../../support/eventually';
@@ -153,7 +154,7 @@ describe('a watch over streams that break', function () {
 
   it('goes on after a sleep during which its connection died', async () => {
     const script = `
-      const { openEtcd } = require(${JSON.stringify(join(__dirname, '../../../src/core/etcd/index.js'))});
+      const { openEtcd } = require(${JSON.stringify(join(__dirname, '../../../src/core/etcd/openEtcd.js'))});
       (async () => {
         const endpoints = ['http://127.0.0.1:${proxy.port}'];
         const store = await openEtcd({ endpoints, timeouts: ${JSON.stringify(timeouts)} });

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { markText } from '../../../src/vscode/watch/entryRows';
 import { savedWatch, watchOf } from '../../../src/vscode/watch/savedWatch';

@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { nextKey, prefixRange } from '../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd, type WatchEvent } from '../../../src/core/etcd';
-import { watchKeys } from '../../../src/core/etcd/watch/watchKeys';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import type { WatchEvent } from '../../../src/core/etcd/watchKeys';
+import { watchKeys } from '../../../src/core/etcd/watchKeys';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { assertSameHistory, isEvent, WatchRecorder, type Write } from './watchRecorder';
 
@@ -190,7 +192,7 @@ describe('a watch @newEtcd', function () {
 
   it('leaves nothing that keeps the process, whether it was left, aborted, or broke', async () => {
     const script = `
-      const { openEtcd } = require(${JSON.stringify(join(__dirname, '../../../src/core/etcd/index.js'))});
+      const { openEtcd } = require(${JSON.stringify(join(__dirname, '../../../src/core/etcd/openEtcd.js'))});
       (async () => {
         const store = await openEtcd({ endpoints: ${JSON.stringify(etcd.endpoints)} });
         const key = Buffer.from('/left');

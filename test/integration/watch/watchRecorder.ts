@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { hexFromBytes } from '../../../src/core/base/bytes';
 import type { KeyRange } from '../../../src/core/base/keyValue';
-import type { EtcdStore, WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from '../../../src/core/etcd';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from '../../../src/core/etcd/watchKeys';
 import { eventually } from '../../support/eventually';
 
 /** A watch that runs beside a test and keeps what it was told. */

@@ -5,10 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Context } from 'mocha';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { Cluster } from '../../../src/core/etcd/cluster';
 import { parseEndpoints } from '../../../src/core/etcd/endpoint';
-import { rangeMethod, type TransactionRequest, transactionMethod } from '../../../src/core/etcd/keyValueMessages';
-import { MemberChannel } from '../../../src/core/etcd/memberChannel';
+import { Cluster } from '../../../src/core/etcd/internal/cluster';
+import {
+  rangeMethod,
+  type TransactionRequest,
+  transactionMethod,
+} from '../../../src/core/etcd/internal/keyValueMessages';
+import { MemberChannel } from '../../../src/core/etcd/internal/memberChannel';
 import { cachedDirectory } from '../cache';
 import { assertIncludes, eventually } from '../eventually';
 import { type StoredKey, storedKeys } from '../kubernetesA';

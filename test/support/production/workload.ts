@@ -5,8 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { decodeValue, encodeEdit, encodeNew, renderJson } from '../../../src/core/kubernetes';
-import { kubernetesTime } from '../../../src/core/kubernetes/blame/withManager';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { kubernetesTime } from '../../../src/core/kubernetes/fieldBlame';
+import { encodeEdit, encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import {
   type FieldPath,
   fieldAt,
@@ -16,6 +17,7 @@ import {
   withValueAt,
 } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { renderJson } from '../../../src/core/kubernetes/renderValue';
 import { type StoredKey, storedKeys } from '../kubernetesA';
 
 export interface Workload {

@@ -8,7 +8,7 @@ import { type BackupFile, cronFiles, systemdFiles } from '../../../src/capabilit
 import { backupScript, schedules } from '../../../src/capabilities/backups/schedule/backupScript';
 import { type ClusterEtcd, cronJobFiles } from '../../../src/capabilities/backups/schedule/cronJob';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { encodeNew } from '../../../src/core/kubernetes';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { skip } from '../../support/skip';
 import { skipOnWindows } from '../../support/windows';

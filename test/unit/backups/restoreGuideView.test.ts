@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { ClusterRestoreGuide } from '../../../src/capabilities/backups/restoreGuide/clusterRestoreGuide';
 import { restoreGuideView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
-import { describeSnapshot, type SnapshotDescription } from '../../../src/core/snapshot';
+import { describeSnapshot } from '../../../src/core/snapshot/openSnapshot';
+import type { SnapshotDescription } from '../../../src/core/snapshot/snapshotDescription';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ageText, type SavedResult, savedText } from '../../../src/capabilities/backups/save/savedSnapshotText';
-import type { AuditReport } from '../../../src/core/encryption/audit/auditReport';
+import type { AuditReport } from '../../../src/core/encryption/auditReport';
 import { memberFacts, statusFacts } from '../../support/healthFacts';
 
 const saved: SavedResult['saved'] = {

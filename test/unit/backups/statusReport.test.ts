@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { statusReport } from '../../../src/capabilities/backups/status/statusReport';
-import { describeSnapshot, type SnapshotDescription } from '../../../src/core/snapshot';
+import { describeSnapshot } from '../../../src/core/snapshot/openSnapshot';
+import type { SnapshotDescription } from '../../../src/core/snapshot/snapshotDescription';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

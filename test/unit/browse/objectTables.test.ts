@@ -8,7 +8,7 @@ import {
   cellText,
   compareSortValues,
   formatKubectlDuration,
-} from '../../../src/core/kubernetes/tables/cells';
+} from '../../../src/core/kubernetes/tableLayout';
 import { runCommandLine } from '../../support/commandLine';
 import { readCells, recordedSnapshot, recordedTables } from '../../support/kubectlTables';
 

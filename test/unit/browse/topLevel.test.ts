@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '../../../src/core/keyspace/limitedReader';
+import { limitedReader, unitedSpans } from '../../../src/core/keyspace/readableKeyspace';
 import { listTopLevel } from '../../../src/vscode/browse/topLevel';
 import { MemoryReader } from '../../support/memoryReader';
 

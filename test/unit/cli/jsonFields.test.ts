@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { capabilities } from '../../../src/capabilities';
-import { isRecord } from '../../../src/core/base/isRecord';
+import { isRecord } from '../../../src/core/base/collections';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { assertGolden } from '../../support/goldenFile';
 import { repositoryRoot } from '../../support/repositoryRoot';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { clusterSource } from '../../../src/capabilities/source';
-import type { EtcdStore } from '../../../src/core/etcd';
-import { ClusterHistory } from '../../../src/core/etcd/clusterHistory';
+import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
+import { ClusterHistory } from '../../../src/core/etcd/internal/clusterHistory';
 import { ConnectionSession } from '../../../src/vscode/shared/connections/connectionSession';
 
 describe('the session of a connection', () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
 import { presentItems } from '../../../src/core/base/collections';
-import { LogReader } from '../../../src/core/diagnosis/logs/logReader';
+import { LogReader } from '../../../src/core/diagnosis/internal/logs/logReader';
 import { diagnoseTexts, filesOfCase, printDiagnosis } from '../../support/troubleCases';
 import { skipOnWindows } from '../../support/windows';
 

@@ -4,9 +4,9 @@ import { auditObjects } from '../../../src/capabilities/encryption/audit/auditOb
 import { AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
+import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/configurationText';
+import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
 import { type KeyChange, MemoryReader } from '../../support/memoryReader';
 import { assertBounded } from '../protocol/assertBounded';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { parseAtRest } from '../../../src/core/encryption/envelope/parseAtRest';
-import { decodeValue } from '../../../src/core/kubernetes';
+import { parseAtRest } from '../../../src/core/encryption/parseAtRest';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from '../../../src/vscode/encryption/audit/byteLabels';
 import { type LabelledBytes, rawBytesText } from '../../../src/vscode/encryption/audit/rawBytesText';
 import { storedKeys } from '../../support/kubernetesA';

@@ -5,8 +5,7 @@ import {
   isComplete,
   rolloutView,
 } from '../../../src/capabilities/encryption/keyRollout/rolloutView';
-import type { KeyUseReport } from '../../../src/core/encryption/rollout/followKeyUse';
-import type { KeyUse } from '../../../src/core/encryption/rollout/keyUseTally';
+import type { KeyUse, KeyUseReport } from '../../../src/core/encryption/keyUse';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 
 const file: RolloutFile = {

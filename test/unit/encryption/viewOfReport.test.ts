@@ -15,11 +15,13 @@ import type { FindingView } from '../../../src/capabilities/encryption/audit/aud
 import { findingView } from '../../../src/capabilities/encryption/audit/findingTexts';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { auditEncryption } from '../../../src/core/encryption/audit/auditEncryption';
-import type { AuditReport } from '../../../src/core/encryption/audit/auditReport';
-import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
+import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
+import { auditEncryption } from '../../../src/core/encryption/auditEncryption';
+import type { AuditReport } from '../../../src/core/encryption/auditReport';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../src/core/encryption/configurationText';
 import { jsonText } from '../../../src/report/writers/dataFormats';
 import { htmlOfReport } from '../../../src/report/writers/reportHtml';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

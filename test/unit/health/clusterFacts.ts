@@ -1,9 +1,9 @@
 import type { ViewContext } from '../../../src/capabilities/health/members/viewContext';
-import type { MemberStatus } from '../../../src/core/etcd';
+import type { MemberStatus } from '../../../src/core/etcd/clusterTypes';
+import { defaultThresholds } from '../../../src/core/health/checkResult';
 import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import { wasNotAsked } from '../../../src/core/health/members/quorum';
-import type { Histogram, MemberMetrics } from '../../../src/core/health/metrics/memberMetrics';
-import { defaultThresholds } from '../../../src/core/health/thresholds';
+import type { Histogram, MemberMetrics } from '../../../src/core/health/memberMetrics';
+import { wasNotAsked } from '../../../src/core/health/memberState';
 
 export const takenAt = Date.UTC(2026, 10, 21, 3, 0, 0);
 

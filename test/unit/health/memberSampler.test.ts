@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { MemberMetrics } from '../../../src/core/health/metrics/memberMetrics';
+import type { MemberMetrics } from '../../../src/core/health/memberMetrics';
 import { MemberSampler } from '../../../src/vscode/health/dashboard/memberSampler';
 import { answering, histogramOf, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 

@@ -3,7 +3,7 @@ import { listFormats } from '../../../src/capabilities/answer';
 import { blameCapability, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
 import { presentItems } from '../../../src/core/base/collections';
 import { hasCode } from '../../../src/core/base/errors';
-import type { AuditEntry } from '../../../src/core/kubernetes/audit/auditLog';
+import type { AuditEntry } from '../../../src/core/kubernetes/auditLog';
 import { runToResult } from '../../support/runInTest';
 import { audited, keysOf, openRecordedLog, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 

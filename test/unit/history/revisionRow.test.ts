@@ -8,7 +8,7 @@ import {
   type SourcedRevision,
 } from '../../../src/capabilities/history/revisionRow';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { KeyRevision } from '../../../src/core/keyspace/history/liveHistory';
+import type { KeyRevision } from '../../../src/core/keyspace/liveHistory';
 
 const target = { connectionId: 'a', key: bytesFromText('/key') };
 

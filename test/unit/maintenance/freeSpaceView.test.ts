@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { type FreeSpaceState, freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import { planFreeSpace, type StepReport } from '../../../src/core/operations';
+import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
+import type { StepReport } from '../../../src/core/operations/runPlan';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import {
   healthFacts,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type LeftoverCheck, leftoverView } from '../../../src/capabilities/maintenance/leftovers/leftoverView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
+import { findLeftovers } from '../../../src/core/inspection/findLeftovers';
 import { about } from '../../../src/report/buttons';
 import { MemoryReader } from '../../support/memoryReader';
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { memberChangeView } from '../../../src/capabilities/maintenance/operations/memberChangeView';
 import { assumeSetup } from '../../../src/core/nodes/distributions';
-import { launchCommand } from '../../../src/core/nodes/drivers/launchCommand';
-import type { NodeSetup } from '../../../src/core/nodes/nodeSetup';
-import { type MemberChange, planMemberChange } from '../../../src/core/operations';
+import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
+import type { NodeSetup } from '../../../src/core/nodes/nodeProfile';
+import type { MemberChange } from '../../../src/core/operations/plan';
+import { planMemberChange } from '../../../src/core/operations/planMembers';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../support/healthFacts';
 

@@ -6,7 +6,7 @@ import {
 } from '../../../src/capabilities/maintenance/space/spaceAnalysis';
 import { type SpaceButton, spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
 import { presentItems } from '../../../src/core/base/collections';
-import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
+import { measureSpace } from '../../../src/core/inspection/measureSpace';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { about, type ReportButton } from '../../../src/report/buttons';
 import type { ReportArea } from '../../../src/report/reportView';

@@ -4,7 +4,7 @@ import type { UpgradeCheck } from '../../../src/capabilities/maintenance/kuberne
 import { unusedFinding } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
 import { upgradeView } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type CustomResourceVersions, storedVersions } from '../../../src/core/inspection/versions/storedVersions';
+import { type CustomResourceVersions, storedVersions } from '../../../src/core/inspection/storedVersions';
 import { about } from '../../../src/report/buttons';
 import { MemoryReader } from '../../support/memoryReader';
 import { runInPowerShell } from '../../support/powerShell';

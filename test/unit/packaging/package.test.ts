@@ -172,7 +172,7 @@ describe('the package that users install', () => {
 
   it('loads less than 1.6 MB to get a key', () => {
     const outputs = readOutputs();
-    const entries = /^src\/(cli\/program|core\/etcd\/index|capabilities\/(browse\/index|search\/resolveName))\.ts/;
+    const entries = /^src\/(cli\/program|core\/etcd\/openEtcd|capabilities\/(browse\/index|search\/resolveName))\.ts/;
     const loaded = Object.keys(outputs)
       .filter(name => entries.test(outputs[name]?.entryPoint ?? ''))
       .flatMap(name => loadedWith(outputs, name));
@@ -196,9 +196,9 @@ describe('the package that users install', () => {
 
   it('loads what reads the history and walks over values with the first call that needs it', () => {
     const outputs = readOutputs();
-    const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, 'etcd'));
+    const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, 'openEtcd'));
     assert.deepEqual(
-      inputs.filter(input => /\/(etcdStore|pastEvents|walkValues)\.ts$/.test(input)),
+      inputs.filter(input => /\/(etcdStore|pastEvents|walkKeys)\.ts$/.test(input)),
       ['src/core/etcd/etcdStore.ts'],
     );
   });
@@ -222,7 +222,7 @@ describe('the package that users install', () => {
       const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, part));
       return ['@grpc/grpc-js', 'etcd3'].filter(name => inputs.some(input => input.includes(`node_modules/${name}/`)));
     };
-    assert.deepEqual(packagesOf('etcd'), ['@grpc/grpc-js']);
+    assert.deepEqual(packagesOf('openEtcd'), ['@grpc/grpc-js']);
     assert.deepEqual(packagesOf('typedClients'), ['@grpc/grpc-js', 'etcd3']);
   });
 });

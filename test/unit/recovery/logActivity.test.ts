@@ -7,8 +7,9 @@ import { readLogActivity } from '../../../src/capabilities/recovery/logActivity/
 import { logActivityView } from '../../../src/capabilities/recovery/logActivity/logActivityView';
 import { estimatesText } from '../../../src/capabilities/recovery/logActivity/logProblems';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { delimitersFrom } from '../../../src/core/keyspace/delimiters';
-import { openWriteAheadLog, type SnapshotStore, type WriteAheadLog } from '../../../src/core/snapshot';
+import { delimitersFrom } from '../../../src/core/keyspace/keyPattern';
+import type { SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
+import { openWriteAheadLog, type WriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { LogWriter, message, put } from '../core/snapshot/logWriter';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { restoreObstacleTexts } from '../../../src/capabilities/recovery/restore/restoreObstacleTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import type { Obstacles } from '../../../src/core/writes/restoration/obstacles';
+import type { Obstacles } from '../../../src/core/writes/restoreObstacles';
 
 const [web, api, claim, other, job] = [
   'services/specs/shop/web',

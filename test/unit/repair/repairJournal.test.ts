@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { assumeSetup } from '../../../src/core/nodes/distributions';
-import { writeCommands } from '../../../src/core/nodes/nodeScript';
-import { stepsOn } from '../../../src/core/nodes/nodeStep';
-import { joinExisting } from '../../../src/core/nodes/planRejoin';
+import { assumeSetup, writeCommands } from '../../../src/core/nodes/distributions';
+import { joinExisting } from '../../../src/core/nodes/driver';
+import { stepsOn } from '../../../src/core/nodes/nodeProfile';
 import {
   findEarlierRepair,
   formatJournal,
   parseJournal,
   type RepairJournal,
-} from '../../../src/core/repair/repairJournal';
+} from '../../../src/core/repair/internal/repairJournal';
 import { planParts, type RepairPlan } from '../../../src/core/repair/repairPlan';
 import { selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { searchValues } from '../../../src/core/inspection/search/searchValues';
-import type { ValueQuery } from '../../../src/core/kubernetes/search/valueQuery';
+import { searchValues } from '../../../src/core/inspection/searchValues';
+import type { ValueQuery } from '../../../src/core/kubernetes/valueQuery';
 import { ValueSearch } from '../../../src/vscode/search/values/valueSearch';
 import { MemoryReader } from '../../support/memoryReader';
 

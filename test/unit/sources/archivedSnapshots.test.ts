@@ -4,7 +4,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, gunzipSync } from 'node:zlib';
-import { findDatabase, openSnapshot } from '../../../src/core/snapshot';
+import { findDatabase } from '../../../src/core/snapshot/findDatabase';
+import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { unpackArchivedSnapshot } from '../../../src/sources/files/unpackLog';
 import { rejectsWith } from '../../support/etcd/rejectsWith';
 import { repositoryRoot } from '../../support/repositoryRoot';

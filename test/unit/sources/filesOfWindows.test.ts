@@ -6,7 +6,7 @@ import { rootCertificates } from 'node:tls';
 import { gzipSync } from 'node:zlib';
 import { readHashedConfiguration, readKeyFile } from '../../../src/capabilities/encryption/atRest/readConfiguration';
 import { exportedKeys } from '../../../src/capabilities/keys';
-import { readSchemaFile } from '../../../src/core/kubernetes/messages/readSchemaFile';
+import { readSchemaFile } from '../../../src/core/kubernetes/internal/messages/readSchemaFile';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { errorSentence } from '../../../src/report/errors/errorSentences';
 import { unpackLog } from '../../../src/sources/files/unpackLog';

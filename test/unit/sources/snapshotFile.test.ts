@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { hasCode } from '../../../src/core/base/errors';
-import { openSnapshot } from '../../../src/core/snapshot';
+import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { findCorruption } from '../../../src/sources/files/snapshotFile';
 import { seededRandom } from '../../support/seededRandom';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import type { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
 import { extract, type Header, pack } from 'tar-stream';
-import { maxHeaders } from '../../../src/core/snapshot/archive/tarEntries';
+import { maxHeaders } from '../../../src/core/snapshot/internal/archive/tarEntries';
 import { unpackLog } from '../../../src/sources/files/unpackLog';
 import { rejectsWith } from '../../support/etcd/rejectsWith';
 import { skip } from '../../support/skip';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
-import { readFormat } from '../../../src/core/snapshot/archive/unpacking';
+import { readFormat } from '../../../src/core/snapshot/unpacking';
 import { type UnpackingSizes, unpackSnapshot } from '../../../src/sources/files/unpackSnapshot';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
 

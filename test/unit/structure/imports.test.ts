@@ -112,9 +112,9 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
  */
 const loadedOnFirstUse = {
   gRPC: [
-    'src/core/etcd',
-    'src/core/etcd/historyReads',
-    'src/core/etcd/typedClients',
+    'src/core/etcd/openEtcd',
+    'src/core/etcd/internal/historyReads',
+    'src/core/etcd/internal/typedClients',
     'src/vscode/shared/connections/openClusterConnection',
   ],
   'the schema': [
@@ -125,12 +125,12 @@ const loadedOnFirstUse = {
   'other large packages': [
     'src/capabilities/encryption/atRest',
     'src/cli/serveMcp',
-    'src/core/kubernetes/encode/messagePack',
-    'src/core/kubernetes/messages/messageDocument',
-    'src/core/kubernetes/messages/protoDescriptors',
-    'src/core/kubernetes/text/findBrokenText',
-    'src/core/kubernetes/validation',
-    'src/core/kubernetes/validation/cel',
+    'src/core/kubernetes/messagePack',
+    'src/core/kubernetes/messageDocument',
+    'src/core/kubernetes/internal/messages/protoDescriptors',
+    'src/core/kubernetes/findBrokenText',
+    'src/core/kubernetes/internal/validation',
+    'src/core/kubernetes/internal/validation/cel',
   ],
   'kinds of source': [
     'src/sources/backups',
@@ -232,6 +232,26 @@ describe('the imports', () => {
       return to !== undefined && ![folder, ...rulesFor(folder)].some(permitted => isIn(to, permitted));
     });
     assert.deepEqual(wrong.map(described), []);
+  });
+
+  it('enter the folder `internal` only from the module that has it, and from the public API of all modules', () => {
+    const wrong = imports.filter(({ from, to = '' }) => {
+      const owner = /^(.*)\/internal(\/|$)/.exec(to)?.[1];
+      return owner !== undefined && !isIn(from, owner) && from !== `${dirname(owner)}/index.ts`;
+    });
+    assert.deepEqual(wrong.map(described), []);
+  });
+
+  it('use each public file of core from outside its module', () => {
+    const used = new Set(imports.flatMap(({ from, to = '' }) => (isIn(from, dirname(to)) ? [] : `${to}.ts`)));
+    const files = readdirSync(join(repositoryRoot, 'src/core'), { recursive: true, encoding: 'utf8' })
+      .map(name => `src/core/${name.replaceAll(sep, '/')}`)
+      .filter(name => name.endsWith('.ts') && !name.includes('/internal/') && name !== 'src/core/index.ts');
+    assert.deepEqual(
+      files.filter(name => !used.has(name)),
+      [],
+      'Move these into `internal`.',
+    );
   });
 
   it('reach a subject of VS Code only from extension.ts, through its register.ts', () => {

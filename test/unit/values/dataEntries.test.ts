@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { encodeDocument } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew, type JsonObject } from '../../../src/core/kubernetes';
-import { entriesOf, type ShownEntry } from '../../../src/core/kubernetes/dataEntries';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '../../../src/core/kubernetes/json';
+import { entriesOf, type ShownEntry } from '../../../src/core/kubernetes/objectParts';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderDataEntry, shownEntry } from '../../../src/vscode/values/opening/renderDataEntry';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { editProblemSentence } from '../../../src/capabilities/values/editProblemSentence';
-import { decodeValue, type EditProblem, encodeEdit, isEditError, renderYaml } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { type EditProblem, isEditError } from '../../../src/core/kubernetes/editError';
+import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { renderYaml } from '../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../support/kubernetesA';
 
 /** The sentences for an edit of a real Deployment. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { formatChanges } from '../../../src/core/kubernetes/diff/formatChanges';
-import { renderHex } from '../../../src/core/kubernetes/render/renderStructure';
+import { formatChanges } from '../../../src/core/kubernetes/describeChange';
+import { renderHex } from '../../../src/core/kubernetes/renderValue';
 
 describe('the format of a value outside Kubernetes', () => {
   const decoded = (text: string) => decodeValue(emptyBytes, bytesFromText(text));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { identityMismatches } from '../../../src/vscode/values/problems/identityMismatches';
 import { storedKeys } from '../../support/kubernetesA';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { Reference } from '../../../src/core/kubernetes/references/referencesOf';
+import type { Reference } from '../../../src/core/kubernetes/references';
 import { lookUpReferences } from '../../../src/vscode/values/references/lookUpReferences';
 import { MemoryReader } from '../../support/memoryReader';
 

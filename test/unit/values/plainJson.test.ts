@@ -3,12 +3,12 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { encodeDocument, mergeDocument } from '../../../src/capabilities/values/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { presentItems } from '../../../src/core/base/collections';
-import { decodeValue } from '../../../src/core/kubernetes';
-import { formatJson } from '../../../src/core/kubernetes/plainJson/formatJson';
-import { mergeJson } from '../../../src/core/kubernetes/plainJson/mergeJson';
-import { writeJsonLike } from '../../../src/core/kubernetes/plainJson/writeJsonLike';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { formatJson } from '../../../src/core/kubernetes/internal/plainJson/formatJson';
+import { mergeJson } from '../../../src/core/kubernetes/internal/plainJson/mergeJson';
+import { writeJsonLike } from '../../../src/core/kubernetes/internal/plainJson/writeJsonLike';
+import { matchValues } from '../../../src/core/kubernetes/internal/search/matchValues';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { matchValues } from '../../../src/core/kubernetes/search/matchValues';
 import { renderValue } from '../../../src/vscode/values/opening/renderDocument';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 

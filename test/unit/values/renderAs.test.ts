@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import type { DocumentFormat } from '../../../src/vscode/shared/targets/keyUri';
 import { formatsOf, renderAs } from '../../../src/vscode/values/opening/renderAs';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { maxShown, type ObjectForm } from '../../../src/capabilities/values/documentFormat';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { decodeValue, encodeEdit } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderValue, withoutManyBrackets } from '../../../src/vscode/values/opening/renderDocument';
 import { storedKeys } from '../../support/kubernetesA';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { decodeValue, encodeNew } from '../../../src/core/kubernetes';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { secretEntries } from '../../../src/vscode/values/secrets/secretEntries';
 

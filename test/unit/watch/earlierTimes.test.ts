@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { TimeSpan } from '../../../src/core/keyspace/history/revisionClock';
+import type { TimeSpan } from '../../../src/core/keyspace/revisionClock';
 import { EarlierTimes } from '../../../src/vscode/watch/earlierTimes';
 
 const revisions = Array.from({ length: 64 }, (_, index) => BigInt(index + 1));

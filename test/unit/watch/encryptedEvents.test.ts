@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { describeChange } from '../../../src/core/kubernetes';
+import { describeChange } from '../../../src/core/kubernetes/describeChange';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { EntryRows, type RowTools } from '../../../src/vscode/watch/entryRows';
 import { eventDetails } from '../../../src/vscode/watch/eventDetails';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { describeChange } from '../../../src/core/kubernetes';
+import { describeChange } from '../../../src/core/kubernetes/describeChange';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { EntryRows, type RowTools } from '../../../src/vscode/watch/entryRows';
 import { eventDetails } from '../../../src/vscode/watch/eventDetails';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { WatchEvent } from '../../../src/core/etcd';
+import type { WatchEvent } from '../../../src/core/etcd/watchKeys';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { noFilter } from '../../../src/vscode/watch/entryRing';
 import { type ListEntry, nameOfKey } from '../../../src/vscode/watch/listEntry';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { WatchOptions, WatchUpdate } from '../../../src/core/etcd';
-import { minCostlyRevisions } from '../../../src/core/keyspace/history/replayLimits';
+import type { WatchOptions, WatchUpdate } from '../../../src/core/etcd/watchKeys';
+import { minCostlyRevisions } from '../../../src/core/keyspace/writeHistory';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { markText } from '../../../src/vscode/watch/entryRows';
 import { stateView } from '../../../src/vscode/watch/stateView';

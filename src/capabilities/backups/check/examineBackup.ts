@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
-import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/configuration/bootstrapData';
-import { collectMembers } from '../../../core/health/members/collectMembers';
-import type { BackupChain } from '../../../core/snapshot/increments/backupChain';
+import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/configurationText';
+import { collectMembers } from '../../../core/health/collectMembers';
+import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
 import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
-import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
+import { findRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import { readConfiguration, readKeyFile } from '../../encryption/atRest/readConfiguration';
 import { timeOfRevision } from '../../history/revisionTimes';

@@ -6,11 +6,10 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { BackupChain } from '../../../core/snapshot/increments/backupChain';
-import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
-import type { KineOrigin } from '../../../core/snapshot/kine/convertKine';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
-import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
+import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
+import type { JobOptions } from '../../../core/snapshot/runJob';
+import type { KineOrigin, SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import { utcTimeText } from '../../history/timeSpanTexts';
 import { describeLeftOut } from '../../leftOutParts';

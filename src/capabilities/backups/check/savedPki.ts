@@ -5,9 +5,8 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
-import { readSmallEntries, readSmallFiles } from '../../../core/snapshot/archive/smallFiles';
-import { archiveEntries } from '../../../core/snapshot/archive/unpackLogFiles';
-import { peekFormat } from '../../../core/snapshot/backups/backupRows';
+import { peekFormat } from '../../../core/snapshot/backupParts';
+import { archiveEntries, readSmallEntries, readSmallFiles } from '../../../core/snapshot/findDatabase';
 import { shortened } from '../../../report/messageText';
 import type { BackupStorage, Judgment } from './backupAccess';
 import { type BackupContent, isOtherAuthority } from './inspectBackup';

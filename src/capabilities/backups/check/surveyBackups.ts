@@ -4,14 +4,14 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import { hasCode, throwIfUnexpected } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { isUnsupported } from '../../../core/snapshot/archive/fileFormat';
 import {
   type BackupRow,
   type FileState,
   listBackupRows,
   nameSeries,
   newestFirst,
-} from '../../../core/snapshot/backups/backupRows';
+} from '../../../core/snapshot/backupParts';
+import { isUnsupported } from '../../../core/snapshot/unpacking';
 import { bytesText, durationText } from '../../../report/messageText';
 import type { BackupAccess, BackupCheck, Examination, Expectations, Judgment } from './backupAccess';
 import { judgeFailure } from './judgeFailure';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
-import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
-import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
+import { isCertain } from '../../../core/snapshot/rebuildAccount';
+import { rebuildSnapshot } from '../../../core/snapshot/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';

@@ -3,13 +3,11 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellWord';
+import { shellWord } from '../../../core/base/safeText';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import type { WalFileState } from '../../../core/snapshot/kine/walFile';
-import type { KeyList } from '../../../core/snapshot/rebuild/chooseKeys';
-import type { DatabaseAccount, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
-import type { RevisionRange } from '../../../core/snapshot/rebuild/revisionRanges';
+import type { DatabaseAccount, KeyList, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuildAccount';
+import type { RevisionRange, WalFileState } from '../../../core/snapshot/snapshotDescription';
 import type { PlainButton } from '../../../report/buttons';
 import { keyItems, maxNamed } from '../../../report/foundObjects';
 import { quoted } from '../../../report/keyInput';

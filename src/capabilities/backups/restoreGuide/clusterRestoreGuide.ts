@@ -1,9 +1,8 @@
 /** The facts that a restore plan is printed from. */
 
-import type { System } from '../../../core/nodes/nodeSetup';
-import type { BackupChain } from '../../../core/snapshot/increments/backupChain';
-import type { SnapshotDescription, SnapshotStatus } from '../../../core/snapshot/snapshotDescription';
-import type { SnapshotMember } from '../../../core/snapshot/survey/fileFacts';
+import type { System } from '../../../core/nodes/nodeProfile';
+import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
+import type { SnapshotDescription, SnapshotMember, SnapshotStatus } from '../../../core/snapshot/snapshotDescription';
 
 /** The cluster that the snapshot is to replace. */
 export interface DamagedCluster {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellWord';
+import { shellWord } from '../../../core/base/safeText';
 import { distributionOf } from '../../../core/nodes/distributions';
-import { hostOf } from '../../../core/nodes/urlParts';
-import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
+import { hostOf } from '../../../core/nodes/nodeProfile';
+import { findRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
 import { about } from '../../../report/buttons';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
 import { untriedText } from '../../../report/printSteps';

@@ -4,17 +4,16 @@ import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
 import { getOrCreate, groupBy } from '../../../core/base/collections';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
+import { candidatesFor, decryptAtRest, keysOfResource } from '../../../core/encryption/atRestCiphers';
 import {
   type EncryptionConfiguration,
   type GroupResource,
   groupResourceText,
   resourceOfKey,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
-import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
-import { candidatesFor, keysOfResource } from '../../../core/encryption/keyCandidates';
+} from '../../../core/encryption/encryptionConfiguration';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkValues';
-import { readAtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
+import { walkValues } from '../../../core/keyspace/walkKeys';
+import { readAtRestNames } from '../../../core/kubernetes/atRestLabel';
 import { firstNames } from '../../../report/messageText';
 import { knownRegistries } from '../../knownRegistries';
 

@@ -1,16 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
-import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
-import type { AuditReport } from '../../../core/encryption/audit/auditReport';
-import type { EtcdReader } from '../../../core/etcd';
+import { auditEncryption } from '../../../core/encryption/auditEncryption';
+import type { AuditReport } from '../../../core/encryption/auditReport';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import { collectMembers } from '../../../core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
-import { collectMembers } from '../../../core/health/members/collectMembers';
-import { needsOwnHost } from '../../../core/health/members/ownNodes';
-import { conditionOf, hasSharedEndpoint } from '../../../core/health/members/quorum';
-import { type SaveProgress, saveSnapshot } from '../../../core/operations/saveSnapshot';
-import { type SnapshotSource, snapshotSources, sourceName } from '../../../core/operations/snapshotSources';
+import { findRegistries } from '../../../core/health/kubernetesFacts';
+import { conditionOf, hasSharedEndpoint, needsOwnHost } from '../../../core/health/memberState';
+import {
+  type SaveProgress,
+  type SnapshotSource,
+  saveSnapshot,
+  snapshotSources,
+  sourceName,
+} from '../../../core/operations/saveSnapshot';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { bytesText, nameText } from '../../../report/messageText';

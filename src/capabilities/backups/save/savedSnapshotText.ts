@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import type { AuditReport } from '../../../core/encryption/audit/auditReport';
+import type { AuditReport } from '../../../core/encryption/auditReport';
 import type { MemberFacts } from '../../../core/health/healthFacts';
-import type { SavedSnapshot } from '../../../core/operations';
-import type { QuotaWarning } from '../../../core/operations/quotaGuard';
+import type { QuotaWarning } from '../../../core/operations/plan';
+import type { SavedSnapshot } from '../../../core/operations/saveSnapshot';
 import { namespaceWarning } from '../../../report/intermediaryText';
 import { bytesText, keysText, nameText, numberText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';

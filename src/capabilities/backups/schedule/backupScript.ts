@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/shellWord';
-import { visible } from '../../../core/base/visible';
-import { findServerFolder } from '../../../core/nodes/distributions/rancher';
+import { shellWord, visible } from '../../../core/base/safeText';
+import { findServerFolder } from '../../../core/nodes/driver';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText } from '../../../report/messageText';
 

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
-import type { KineOrigin } from '../../../core/snapshot/kine/convertKine';
+import type { DamageReason, KineOrigin, SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { buildTable } from '../../../report/buildTable';
 import { bytesText, keysText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';

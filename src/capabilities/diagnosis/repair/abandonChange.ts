@@ -2,20 +2,18 @@
 
 import * as l10n from '@vscode/l10n';
 import { distributionOf } from '../../../core/nodes/distributions';
-import { nodeFolder } from '../../../core/nodes/drivers/driver';
+import type { NodeShell } from '../../../core/nodes/driver';
+import { nodeFolder } from '../../../core/nodes/driver';
+import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
+import { isOpen, listNodes, type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
 import {
   closeJournal,
   isPartlySwapped,
   type NodeChanges,
   readChanges,
   startApiServer,
-} from '../../../core/repair/abandonRepair';
-import type { NodeShell } from '../../../core/repair/nodeShell';
-import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
-import { isOpen } from '../../../core/repair/repairJournal';
-import { listNodes } from '../../../core/repair/repairPlan';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
-import { withLocks } from '../../../core/repair/runRepair';
+  withLocks,
+} from '../../../core/repair/runRepair';
 import { shortened } from '../../../report/messageText';
 import type { LongOutcome } from '../../longChange';
 import { writeRepairCommand } from './repairCommand';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/shellWord';
-import { stoppedManifests } from '../../../core/nodes/drivers/controlPlaneSteps';
-import { startApiServer } from '../../../core/repair/abandonRepair';
+import { shellWord } from '../../../core/base/safeText';
+import { stoppedManifests } from '../../../core/nodes/driver';
 import { hasState, labelPeer } from '../../../core/repair/observedCluster';
-import type { RepairRefusal } from '../../../core/repair/repairRefusal';
+import type { RepairRefusal } from '../../../core/repair/repairPlan';
+import { startApiServer } from '../../../core/repair/runRepair';
 import { bytesText, shortened } from '../../../report/messageText';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
 import { adviseOnCompetingData } from '../competingData';

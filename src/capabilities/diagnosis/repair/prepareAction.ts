@@ -3,22 +3,28 @@
  * changes a node.
  */
 
-import type { Peer } from '../../../core/nodes/nodeSetup';
-import { nameRun } from '../../../core/nodes/nodeStep';
-import { askGoneMachine, type MachineAnswer } from '../../../core/repair/goneMachines';
-import { isHealthy, type RepairAction, restoresBackup } from '../../../core/repair/nextAction';
-import type { NodeShell } from '../../../core/repair/nodeShell';
+import type { NodeShell } from '../../../core/nodes/driver';
+import type { Peer } from '../../../core/nodes/nodeProfile';
+import { nameRun } from '../../../core/nodes/nodeProfile';
 import {
+  askGoneMachine,
   isNameOf,
   isOnNode,
   isSamePeer,
   labelPeer,
   listSetups,
+  type MachineAnswer,
   type ObservedCluster,
 } from '../../../core/repair/observedCluster';
-import { addUnseenMembers, planAction, planNewCluster } from '../../../core/repair/planRepair';
-import { canCarryOut } from '../../../core/repair/repairJournal';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import {
+  addUnseenMembers,
+  isHealthy,
+  planAction,
+  planNewCluster,
+  type RepairAction,
+  restoresBackup,
+} from '../../../core/repair/planRepair';
+import { canCarryOut, type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
 import {
   beginRun,
   continueRun,

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
+import { listIncomparable } from '../../../core/diagnosis/clusterPicture';
 import { isAboutSpeed } from '../../../core/diagnosis/finding';
-import { listIncomparable } from '../../../core/diagnosis/membership';
-import { planCourse, predictEffect } from '../../../core/repair/nextAction';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import { planCourse, predictEffect } from '../../../core/repair/planRepair';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
 import { continueRun, type RepairRun, selectSteps } from '../../../core/repair/runRepair';
 import type { ReportView } from '../../../report/reportView';
 import { type Capability, field, inputOf } from '../../capability';

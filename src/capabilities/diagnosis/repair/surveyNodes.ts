@@ -6,14 +6,20 @@ import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { hasObstacle, lossesOfData } from '../../../core/diagnosis/finding';
 import type { Member } from '../../../core/diagnosis/knownMember';
 import { peerUrlOf } from '../../../core/diagnosis/knownMember';
-import type { Peer } from '../../../core/nodes/nodeSetup';
-import { addKubernetesFacts, listMachines, type Machine } from '../../../core/repair/machine';
-import { hasSurvivingFiles } from '../../../core/repair/nextAction';
-import { lockFile, lockSeconds, type NodeShell } from '../../../core/repair/nodeShell';
-import { observeCluster } from '../../../core/repair/observeCluster';
+import { lockFile, lockSeconds, type NodeShell } from '../../../core/nodes/driver';
+import type { Peer } from '../../../core/nodes/nodeProfile';
 import type { ObservedCluster } from '../../../core/repair/observedCluster';
-import { hasState, isNameOf, isOnNode } from '../../../core/repair/observedCluster';
-import { isOpen } from '../../../core/repair/repairJournal';
+import {
+  addKubernetesFacts,
+  hasState,
+  isNameOf,
+  isOnNode,
+  listMachines,
+  type Machine,
+  observeCluster,
+} from '../../../core/repair/observedCluster';
+import { hasSurvivingFiles } from '../../../core/repair/planRepair';
+import { isOpen } from '../../../core/repair/repairPlan';
 import type { Journals } from '../../../core/repair/runRepair';
 import { shortened } from '../../../report/messageText';
 import type { RunContext } from '../../capability';

@@ -1,8 +1,6 @@
-import type { Disposable } from '../../../core/base/disposable';
-import type { Event } from '../../../core/base/emitter';
-import type { ProviderCheck } from '../../../core/encryption/keyCandidates';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
-import type { AtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
+import type { Disposable, Event } from '../../../core/base/disposable';
+import type { KmsDecrypt, KmsKeyId, ProviderCheck } from '../../../core/encryption/atRestCiphers';
+import type { AtRestNames } from '../../../core/kubernetes/atRestLabel';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 
 /** How a value was encrypted, according to the names in front of it. */

@@ -2,13 +2,9 @@ import { getOrCreate } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
-import type {
-  EncryptionConfiguration,
-  KmsProvider,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
-import type { KmsEncrypt } from '../../../core/encryption/sealAtRest';
-import type { KmsPlugin } from '../../../core/etcd';
+import type { KmsDecrypt, KmsEncrypt, KmsKeyId } from '../../../core/encryption/atRestCiphers';
+import type { EncryptionConfiguration, KmsProvider } from '../../../core/encryption/encryptionConfiguration';
+import type { KmsPlugin } from '../../../core/etcd/openEtcd';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
@@ -144,7 +140,7 @@ export class ConnectionVault implements Disposable {
       throw notCalled(provider);
     }
     return getOrCreate(this.plugins, name, () =>
-      import('../../../core/etcd').then(({ openKmsPlugin }) =>
+      import('../../../core/etcd/openEtcd').then(({ openKmsPlugin }) =>
         openKmsPlugin({
           name,
           socket: fullPath(socket.replace(/^unix:\/\//, '')),

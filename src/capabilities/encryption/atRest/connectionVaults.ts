@@ -1,20 +1,24 @@
 import { getOrCreate } from '../../../core/base/collections';
+import type { Event } from '../../../core/base/disposable';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { Event } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../core/base/errors';
-import { withFirstKey } from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/atRestCiphers';
+import {
+  candidatesFor,
+  decryptAtRest,
+  keysOfResource,
+  type ProviderCheck,
+  sealAtRest,
+} from '../../../core/encryption/atRestCiphers';
+import { withFirstKey } from '../../../core/encryption/configurationText';
 import {
   type EncryptionConfiguration,
   type GroupResource,
   hasKey,
   providersOf,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
-import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
-import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
-import { candidatesFor, keysOfResource, type ProviderCheck } from '../../../core/encryption/keyCandidates';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
-import { sealAtRest } from '../../../core/encryption/sealAtRest';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
+} from '../../../core/encryption/encryptionConfiguration';
+import { parseAtRest } from '../../../core/encryption/parseAtRest';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration, ConnectionKey } from '../../../report/connectionConfiguration';

@@ -1,13 +1,15 @@
 import { createHash } from 'node:crypto';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { readRegularFile, statRegularFile, withPurpose } from '../../../core/base/regularFile';
-import { readTextFile, toUtf8 } from '../../../core/base/textFile';
-import { parseToken, readBootstrapConfiguration } from '../../../core/encryption/configuration/bootstrapData';
-import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
+import { readRegularFile, readTextFile, statRegularFile, toUtf8, withPurpose } from '../../../core/base/regularFile';
+import {
+  parseEncryptionConfiguration,
+  parseToken,
+  readBootstrapConfiguration,
+} from '../../../core/encryption/configurationText';
+import type { EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readSmallFiles } from '../../../core/snapshot/archive/smallFiles';
-import { readFormat, unpackError } from '../../../core/snapshot/archive/unpacking';
+import { readSmallFiles } from '../../../core/snapshot/findDatabase';
+import { readFormat, unpackError } from '../../../core/snapshot/unpacking';
 
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;

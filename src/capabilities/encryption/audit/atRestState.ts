@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
-import type { AuditedObject } from '../../../core/encryption/audit/auditReport';
+import type { AuditedObject } from '../../../core/encryption/auditReport';
 import {
   type EncryptionConfiguration,
   groupResourceFrom,
   providersOf,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
+} from '../../../core/encryption/encryptionConfiguration';
 import { nameText, numberText, shortened } from '../../../report/messageText';
 import type { AtRestState } from './auditView';
 

@@ -3,9 +3,9 @@
  * how sure the result is, and who can read the objects.
  */
 import * as l10n from '@vscode/l10n';
-import type { AuditReport } from '../../../core/encryption/audit/auditReport';
-import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
+import type { AuditReport } from '../../../core/encryption/auditReport';
 import { keyText } from '../../../core/keyspace/keyText';
+import { maxPastKeys } from '../../../core/keyspace/writeHistory';
 import { buildTable } from '../../../report/buildTable';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';

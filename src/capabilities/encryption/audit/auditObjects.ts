@@ -1,5 +1,5 @@
-import { type AuditOptions, auditEncryption } from '../../../core/encryption/audit/auditEncryption';
-import type { AuditedObject, AuditReport } from '../../../core/encryption/audit/auditReport';
+import { type AuditOptions, auditEncryption } from '../../../core/encryption/auditEncryption';
+import type { AuditedObject, AuditReport } from '../../../core/encryption/auditReport';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';

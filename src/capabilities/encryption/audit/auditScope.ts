@@ -1,10 +1,9 @@
 /** What an audit reads, and by which policy it is judged. */
 
 import { posix } from 'node:path';
-import { wasReadWhole } from '../../../core/encryption/audit/auditReport';
-import type { EncryptionPolicy } from '../../../core/encryption/audit/policy';
-import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import type { EncryptionPolicy } from '../../../core/encryption/auditReport';
+import { policyPrefixes, wasReadWhole } from '../../../core/encryption/auditReport';
+import { findRegistries } from '../../../core/health/kubernetesFacts';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { currentStore, type Source } from '../../source';

@@ -5,7 +5,7 @@ import {
   type ProviderCount,
   type UnreadableReason,
   unreadableEvidence,
-} from '../../../core/encryption/audit/auditReport';
+} from '../../../core/encryption/auditReport';
 import { numberText, numberTexts } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';

@@ -7,9 +7,9 @@ import {
   type UnreadableEvidence,
   type UnreadableReason,
   unreadableEvidence,
-} from '../../../core/encryption/audit/auditReport';
+} from '../../../core/encryption/auditReport';
 import { keyText } from '../../../core/keyspace/keyText';
-import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
+import { objectCommands } from '../../../core/kubernetes/registryObjects';
 import { patient } from '../../../report/etcdctlCommand';
 import { describeLastResort } from '../../../report/lastResort';
 import { levelOfStatus } from '../../../report/levels';

@@ -1,11 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
-import {
-  type AuditReport,
-  others,
-  type ProviderCount,
-  type ResourceAudit,
-} from '../../../core/encryption/audit/auditReport';
+import { type AuditReport, others, type ProviderCount, type ResourceAudit } from '../../../core/encryption/auditReport';
 import { shortened } from '../../../report/messageText';
 import { atRestText, encryptedState, plaintext } from './atRestState';
 import { type VerdictContext, verdictText } from './auditVerdict';

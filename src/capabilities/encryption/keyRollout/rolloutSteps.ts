@@ -4,10 +4,9 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { usesPowerShell } from '../../../core/base/localShell';
-import { shellWord } from '../../../core/base/shellWord';
-import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
-import type { RolloutStage } from '../../../core/encryption/rollout/rolloutStage';
+import { shellWord } from '../../../core/base/safeText';
+import { usesPowerShell } from '../../../core/base/thisMachine';
+import type { KeyUseReport, RolloutStage } from '../../../core/encryption/keyUse';
 import type { PlainButton } from '../../../report/buttons';
 import { numberTexts } from '../../../report/messageText';
 import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
-import type { KeyUse } from '../../../core/encryption/rollout/keyUseTally';
+import type { KeyUse, KeyUseReport } from '../../../core/encryption/keyUse';
 import { keyText } from '../../../core/keyspace/keyText';
 import { buildTable } from '../../../report/buildTable';
 import { shortenedKey } from '../../../report/keyInput';

@@ -5,10 +5,9 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { isProblem } from '../../../core/health/checks/checkTools';
-import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
-import { countStatuses } from '../../../core/health/evaluateHealth';
-import type { HealthArea } from '../../../core/health/healthReport';
+import { alwaysThreatensService, areaOfCheck, countStatuses } from '../../../core/health/checkHealth';
+import type { HealthArea } from '../../../core/health/checkResult';
+import { isProblem } from '../../../core/health/checkResult';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import type { HealthResult } from './healthOutcome';
 import { countsText, verdictReasons } from './healthVerdict';

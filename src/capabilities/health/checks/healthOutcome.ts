@@ -1,7 +1,8 @@
 import type { EtcdscopeError } from '../../../core/base/errors';
+import type { HealthReport } from '../../../core/health/checkHealth';
+import type { CheckStatus } from '../../../core/health/checkResult';
 import type { HealthFacts } from '../../../core/health/healthFacts';
-import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
-import { isDown } from '../../../core/health/members/quorum';
+import { isDown } from '../../../core/health/memberState';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 
 interface Checked {

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
+import type { HealthReport } from '../../../core/health/checkHealth';
+import type { CheckStatus } from '../../../core/health/checkResult';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
-import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelSymbols } from '../../../report/levels';
 import { millisecondsText, nameText, numberText } from '../../../report/messageText';

@@ -1,22 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { ErrorCode } from '../../../core/base/errors';
-import { usesPowerShell } from '../../../core/base/localShell';
-import { shellWord } from '../../../core/base/shellWord';
-import type { Allowance } from '../../../core/health/checks/checkResult';
-import { spaceUses } from '../../../core/health/checks/checkTools';
-import { compareUrgency, isThreatToService } from '../../../core/health/checkTraits';
+import { shellWord } from '../../../core/base/safeText';
+import { usesPowerShell } from '../../../core/base/thisMachine';
+import type { CheckId, CheckOf, HealthCheck } from '../../../core/health/checkHealth';
+import { compareUrgency, isThreatToService } from '../../../core/health/checkHealth';
+import type { Allowance, CheckStatus, Limit, MemberFinding } from '../../../core/health/checkResult';
+import { spaceUses } from '../../../core/health/checkResult';
 import { type HealthFacts, type MemberFacts, notAsked } from '../../../core/health/healthFacts';
-import type {
-  CheckId,
-  CheckOf,
-  CheckStatus,
-  HealthCheck,
-  Limit,
-  MemberFinding,
-} from '../../../core/health/healthReport';
-import { findOutvoted } from '../../../core/health/members/judgeMembers';
-import { needsOwnHost } from '../../../core/health/members/ownNodes';
+import { findOutvoted } from '../../../core/health/judgeMembers';
+import { needsOwnHost } from '../../../core/health/memberState';
 import { sshHosts, wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';

@@ -1,8 +1,8 @@
 /** The part of Find Leftovers that is a finding of health. */
 
 import { emptyBytes } from '../../../core/base/bytes';
-import { withinDeadline } from '../../../core/etcd/abort';
-import { mapFact } from '../../../core/health/checks/checkTools';
+import { withinDeadline } from '../../../core/base/concurrency';
+import { mapFact } from '../../../core/health/checkResult';
 import {
   type Fact,
   type HealthFacts,
@@ -11,8 +11,8 @@ import {
   type ObjectProblems,
   settleAsFact,
 } from '../../../core/health/healthFacts';
-import { Deadline } from '../../../core/health/members/deadline';
-import type { LeftoverReason } from '../../../core/inspection/leftovers/leftoverReport';
+import { Deadline } from '../../../core/health/memberState';
+import type { LeftoverReason } from '../../../core/inspection/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { RunContext } from '../../capability';
 import { findLeftoversIn } from '../../maintenance/leftovers/undecryptable';

@@ -1,7 +1,7 @@
-import type { EtcdReader } from '../../../core/etcd';
-import { restoredRevision } from '../../../core/health/checks/kubernetes';
-import { collectFacts } from '../../../core/health/collectFacts';
-import { defaultThresholds } from '../../../core/health/thresholds';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import { restoredRevision } from '../../../core/health/checkFindings';
+import { collectFacts } from '../../../core/health/checkHealth';
+import { defaultThresholds } from '../../../core/health/checkResult';
 
 /** Returns true if the health check would find a restore that has not raised the revision. It skips the slow checks. */
 export async function hasUnraisedRestore(store: EtcdReader, signal: AbortSignal | undefined): Promise<boolean> {

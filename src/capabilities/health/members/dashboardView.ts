@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { parseRoute } from '../../../core/base/routeName';
-import { failedMemberStatus } from '../../../core/health/checks/checkTools';
+import { parseRoute } from '../../../core/base/locations';
+import { failedMemberStatus } from '../../../core/health/checkResult';
 import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
-import { judgeMembers } from '../../../core/health/members/judgeMembers';
-import { errorOf, findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
+import { judgeMembers } from '../../../core/health/judgeMembers';
+import { errorOf, findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/memberState';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';

@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../../../core/base/errors';
-import { linkJitter } from '../../../core/etcd/members/roundTrips';
+import { linkJitter } from '../../../core/etcd/clusterTypes';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import { millisecondsText, nameText, shortened } from '../../../report/messageText';
 

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health/healthFacts';
-import { readProblemOf } from '../../../core/health/members/judgeMembers';
-import { alarmOfError } from '../../../core/health/members/statusAlarms';
+import { readProblemOf } from '../../../core/health/judgeMembers';
+import { alarmOfError } from '../../../core/health/memberState';
 import { problemText } from '../../../report/errors/problemText';
 import { levelRanks } from '../../../report/levels';
 import { adviseOnDefragmenting } from '../../../report/memberStateText';

@@ -1,17 +1,23 @@
 import * as l10n from '@vscode/l10n';
-import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
+import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checkResult';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
 import {
   findOutvoted,
   findUnavailable,
   hasUnhealthyMember,
+  isLeaderSlow,
   judgeMembers,
   readProblemOf,
-} from '../../../core/health/members/judgeMembers';
-import type { MemberState } from '../../../core/health/members/memberState';
-import { hasAlarm, hasProvenQuorum, hasSharedEndpoint, highestOf, isDown } from '../../../core/health/members/quorum';
-import { isLeaderSlow } from '../../../core/health/members/slowLeader';
-import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
+} from '../../../core/health/judgeMembers';
+import type { MemberState } from '../../../core/health/memberState';
+import {
+  hasAlarm,
+  hasProvenQuorum,
+  hasSharedEndpoint,
+  highestOf,
+  isDown,
+  unreachedPeers,
+} from '../../../core/health/memberState';
 import { proxyReadsText } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import {

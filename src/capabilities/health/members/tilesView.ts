@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/members/memberSpace';
-import { highestOf } from '../../../core/health/members/quorum';
+import { highestOf, spaceOf } from '../../../core/health/memberState';
 import type { TileView } from '../../../report/membersView';
 import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { isRefused, memberIdText, memberName, readTimeText } from './memberFacts';

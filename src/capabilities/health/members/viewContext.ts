@@ -1,6 +1,5 @@
-import { grade } from '../../../core/health/checks/checkTools';
-import type { Limit } from '../../../core/health/healthReport';
-import type { HealthThresholds } from '../../../core/health/thresholds';
+import type { HealthThresholds, Limit } from '../../../core/health/checkResult';
+import { grade } from '../../../core/health/checkResult';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { levelOfStatus } from '../../../report/levels';
 import type { Level } from '../../../report/verdict';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { SnapshotDescription } from '../../../core/snapshot';
+import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import {
   ageText,
   bytesText,

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { isProblem } from '../../../core/health/checks/checkTools';
-import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
+import type { CheckId } from '../../../core/health/checkHealth';
+import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkHealth';
+import type { HealthArea, ThresholdChanges } from '../../../core/health/checkResult';
+import { isProblem } from '../../../core/health/checkResult';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
-import type { CheckId, HealthArea } from '../../../core/health/healthReport';
-import { conditionOf } from '../../../core/health/members/quorum';
-import type { ThresholdChanges } from '../../../core/health/thresholds';
+import { conditionOf } from '../../../core/health/memberState';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';

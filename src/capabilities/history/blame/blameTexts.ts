@@ -2,10 +2,9 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
-import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
-import type { FieldHistory, FieldPeriod } from '../../../core/kubernetes/blame/fieldHistory';
-import type { FieldOwner } from '../../../core/kubernetes/blame/fieldOwners';
+import type { TimeSpan } from '../../../core/keyspace/revisionClock';
+import type { FoundUser } from '../../../core/kubernetes/auditLog';
+import type { FieldHistory, FieldOwner, FieldPeriod } from '../../../core/kubernetes/fieldBlame';
 import { userWords } from '../../../report/changeWords';
 import { durationText, nameText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';

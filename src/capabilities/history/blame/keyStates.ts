@@ -1,17 +1,16 @@
 /** Reads the values that a key had since it was created, from its own keyspace and from files of the same cluster. */
 import { equalBytes } from '../../../core/base/bytes';
+import { yieldIfDue } from '../../../core/base/concurrency';
 import { throwIfAborted } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { yieldIfDue } from '../../../core/base/yieldIfDue';
-import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
-import { readKey, readPast } from '../../../core/keyspace/readKey';
-import type { FieldManager } from '../../../core/kubernetes';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
-import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
-import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/blame/objectState';
-import { compareObjects } from '../../../core/kubernetes/diff/fieldChanges';
-import { isCompanion } from '../../../core/kubernetes/diff/fieldNames';
-import { maxCreationDelay } from '../../../core/kubernetes/diff/writeOrigin';
+import { readKey, readPast } from '../../../core/keyspace/keyReads';
+import type { TimeSpan } from '../../../core/keyspace/revisionClock';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
+import type { FoundUser } from '../../../core/kubernetes/auditLog';
+import type { FieldManager } from '../../../core/kubernetes/describeChange';
+import { maxCreationDelay } from '../../../core/kubernetes/describeChange';
+import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/fieldBlame';
+import { compareObjects, isCompanion } from '../../../core/kubernetes/fieldChanges';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import type { Source } from '../../source';
 import { type AuditContext, usersOf } from '../auditUsers';

@@ -1,10 +1,6 @@
-import type {
-  ChangeTimeline,
-  TimelineLine,
-  TimelineProblem,
-} from '../../../core/inspection/whatChanged/changeTimeline';
-import { isAlarming, isStoppedController } from '../../../core/inspection/whatChanged/concern';
-import type { Waiting } from '../../../core/inspection/whatChanged/focus';
+import type { ChangeTimeline, TimelineLine, TimelineProblem } from '../../../core/inspection/changeTimeline';
+import { isAlarming, isStoppedController } from '../../../core/inspection/concern';
+import type { Waiting } from '../../../core/inspection/whatChanged';
 import type { Level } from '../../../report/verdict';
 import { subjectText } from '../../../report/whatChangedTexts';
 

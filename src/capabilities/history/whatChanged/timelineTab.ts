@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
-import type { TimelineLine, TimelineWrite } from '../../../core/inspection/whatChanged/changeTimeline';
+import type { TimelineLine, TimelineWrite } from '../../../core/inspection/changeTimeline';
 import { keyText } from '../../../core/keyspace/keyText';
 import { buildTable } from '../../../report/buildTable';
 import { about } from '../../../report/buttons';

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../../../core/base/collections';
-import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
 import type {
   ChangeTimeline,
   TimelineLine,
   TimelineProblem,
   TimelineWrite,
-} from '../../../core/inspection/whatChanged/changeTimeline';
-import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
-import type { Waiting } from '../../../core/inspection/whatChanged/focus';
+} from '../../../core/inspection/changeTimeline';
+import { canBeEarlier } from '../../../core/inspection/changeTimeline';
+import { isStoppedController } from '../../../core/inspection/concern';
+import type { Waiting } from '../../../core/inspection/whatChanged';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { ButtonAbout, PlainButton, RefineButton } from '../../../report/buttons';
 import { unrecordedReason } from '../../../report/changeWords';

@@ -1,17 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
-import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
-import { findWaiting } from '../../../core/inspection/whatChanged/focus';
-import { ObjectReader } from '../../../core/inspection/whatChanged/objectReader';
-import { kindOf } from '../../../core/inspection/whatChanged/timelineFacts';
-import { readKey } from '../../../core/keyspace/readKey';
+import { isStoppedController } from '../../../core/inspection/concern';
+import { ObjectReader } from '../../../core/inspection/objectReader';
+import { findWaiting } from '../../../core/inspection/whatChanged';
+import { readKey } from '../../../core/keyspace/keyReads';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
+import { kindOfKey } from '../../../core/kubernetes/objectKinds';
 import { objectOfKey } from '../../../core/kubernetes/registryObjects';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
-import { wholeObject } from '../../../core/kubernetes/secrets/shownValue';
-import { isConditionTrue } from '../../../core/kubernetes/tables/tableLayout';
+import { wholeObject } from '../../../core/kubernetes/shownValue';
+import { isConditionTrue } from '../../../core/kubernetes/tableLayout';
 import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
@@ -58,7 +58,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     const namespace = object.what === 'namespace' ? object.name : undefined;
     const state = wholeObject(decodeValue(focus, stored.value));
     const timeline = await readTimeline(source, { since, until, all, limit, namespace }, context, focus);
-    const kind = kindOf(object, textAt(state, 'kind'));
+    const kind = kindOfKey(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { HealthCheck } from '../../../core/health/healthReport';
+import type { HealthCheck } from '../../../core/health/checkHealth';
 import { assumeSetup } from '../../../core/nodes/distributions';
-import type { EtcdUpgradeReport } from '../../../core/operations';
+import type { EtcdUpgradeReport } from '../../../core/operations/checkEtcdUpgrade';
 import type { PlainButton } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';

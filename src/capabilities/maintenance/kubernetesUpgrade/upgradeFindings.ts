@@ -1,10 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { batchesOf, presentItems } from '../../../core/base/collections';
-import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
-import { shellWord } from '../../../core/base/shellWord';
-import type { CustomResourceVersions } from '../../../core/inspection/versions/storedVersions';
-import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
-import { isResourceName } from '../../../core/kubernetes/registryObjects';
+import { shellWord } from '../../../core/base/safeText';
+import { keepingBytes, usesPowerShell } from '../../../core/base/thisMachine';
+import type { CustomResourceVersions } from '../../../core/inspection/storedVersions';
+import { isResourceName, objectCommands } from '../../../core/kubernetes/registryObjects';
 import { counted, type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
 import { andMore, numberText } from '../../../report/messageText';

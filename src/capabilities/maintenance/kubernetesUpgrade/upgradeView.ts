@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
+import type { StoredResource } from '../../../core/inspection/storedVersions';
 import { buildTable } from '../../../report/buildTable';
 import { about } from '../../../report/buttons';
 import {

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
-import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftovers/leftoverReport';
+import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftoverReport';
 import {
   clearStatusCommand,
+  describeStoredKey,
   finalizeCommand,
   isPlainName,
   listCommand,
   namedByKubectl,
   objectCommands,
-} from '../../../core/kubernetes/kubectlCommands';
-import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
+} from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { namesOf } from '../../../report/keyInput';

@@ -5,7 +5,7 @@ import type {
   LeftoverReason,
   LeftoverReport,
   TerminatingNamespace,
-} from '../../../core/inspection/leftovers/leftoverReport';
+} from '../../../core/inspection/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { about, type PlainButton } from '../../../report/buttons';
 import {

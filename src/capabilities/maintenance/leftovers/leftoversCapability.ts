@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { findRegistries } from '../../../core/health/kubernetesFacts';
 import { keyText } from '../../../core/keyspace/keyText';
 import { csvFromRows } from '../../../report/writers/dataFormats';
 import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';

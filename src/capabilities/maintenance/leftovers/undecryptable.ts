@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
-import { findLeftovers, type LeftoverOptions } from '../../../core/inspection/leftovers/findLeftovers';
-import type { Leftover, LeftoverReport } from '../../../core/inspection/leftovers/leftoverReport';
-import { readPages } from '../../../core/writes/changePages';
+import { findLeftovers, type LeftoverOptions } from '../../../core/inspection/findLeftovers';
+import type { Leftover, LeftoverReport } from '../../../core/inspection/leftoverReport';
+import { readPages } from '../../../core/writes/changePlan';
 import { counted } from '../../../report/foundObjects';
 import type { AtRest } from '../../encryption/atRest/atRestValues';
 import type { Source } from '../../source';

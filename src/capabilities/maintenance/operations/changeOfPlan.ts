@@ -2,9 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd';
-import type { Plan, PlanReport, StepReport } from '../../../core/operations';
-import { interruptedRun } from '../../../core/operations/runJournal';
+import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import type { Plan } from '../../../core/operations/plan';
+import { interruptedRun } from '../../../core/operations/plan';
+import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
 import { runPlan } from '../../../core/operations/runPlan';
 import type { Button } from '../../../report/buttons';
 import { errorSentence } from '../../../report/errors/errorSentences';

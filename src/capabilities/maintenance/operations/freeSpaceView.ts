@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { smallestQuota } from '../../../core/health/members/memberSpace';
-import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
+import { smallestQuota } from '../../../core/health/memberState';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
+import type { FreeSpacePlan, PlanObstacle, SpaceForecast } from '../../../core/operations/planFreeSpace';
+import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
 import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
 import { sharedEndpointText } from '../../../report/intermediaryText';

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
-import type { EtcdReader } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import { collectMembers } from '../../../core/health/collectMembers';
 import { type ClusterFacts, type HealthFacts, type MemberFacts, settleAsFact } from '../../../core/health/healthFacts';
-import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
-import { collectMembers } from '../../../core/health/members/collectMembers';
-import type { StepReport } from '../../../core/operations';
-import type { MemberChange } from '../../../core/operations/memberStart';
+import { membersWithoutNode } from '../../../core/health/kubernetesFacts';
+import type { MemberChange } from '../../../core/operations/plan';
 import { type MemberPlan, planMemberChange } from '../../../core/operations/planMembers';
+import type { StepReport } from '../../../core/operations/runPlan';
 import { textOfSection } from '../../../report/writers/reportText';
 import { argument, field, type InputShape, inputOf, required } from '../../capability';
 import { memberIdText, memberNamed } from '../../health/members/memberFacts';

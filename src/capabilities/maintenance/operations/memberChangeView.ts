@@ -1,16 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { writeCommands } from '../../../core/nodes/nodeScript';
-import type { NodeStep } from '../../../core/nodes/nodeStep';
-import type {
-  MemberObstacle,
-  MemberPlan,
-  PlanMember,
-  PlanReport,
-  PlanStep,
-  StepReport,
-} from '../../../core/operations';
+import { writeCommands } from '../../../core/nodes/distributions';
+import type { NodeStep } from '../../../core/nodes/nodeProfile';
+import type { PlanMember, PlanStep } from '../../../core/operations/plan';
 import { votesOf } from '../../../core/operations/plan';
+import type { MemberObstacle, MemberPlan } from '../../../core/operations/planMembers';
+import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
 import { millisecondsText, nameText } from '../../../report/messageText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '../../../report/reportView';

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { MemberChange, MemberObstacle, MemberPlan } from '../../../core/operations';
+import type { MemberChange } from '../../../core/operations/plan';
+import type { MemberObstacle, MemberPlan } from '../../../core/operations/planMembers';
 import { sharedEndpointText } from '../../../report/intermediaryText';
 import { firstNames, nameText } from '../../../report/messageText';
 import { ownNodesAdvice } from '../../../report/quorumText';

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { JournalEntry, Plan, PlanReport, StepReport } from '../../../core/operations';
+import type { JournalEntry, Plan } from '../../../core/operations/plan';
+import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
 import type { Button } from '../../../report/buttons';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';

@@ -1,8 +1,8 @@
 /** How much history a compaction keeps. */
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd';
-import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import { oldestRevision } from '../../../core/keyspace/liveHistory';
 import { field } from '../../capability';
 import { revisionAtTime } from '../../history/revisionTimes';
 

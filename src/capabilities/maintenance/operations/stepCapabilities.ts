@@ -2,15 +2,14 @@
 
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import { collectMembers } from '../../../core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { collectMembers } from '../../../core/health/members/collectMembers';
-import { spaceOf } from '../../../core/health/members/memberSpace';
-import { conditionOf } from '../../../core/health/members/quorum';
-import type { Plan, PlanReport, PlanStep } from '../../../core/operations';
-import { checkPlan } from '../../../core/operations/awaitCluster';
-import { requireOwnEndpoints } from '../../../core/operations/conditions';
+import { conditionOf, spaceOf } from '../../../core/health/memberState';
+import type { Plan, PlanStep } from '../../../core/operations/plan';
+import { checkPlan, requireOwnEndpoints } from '../../../core/operations/plan';
 import { defragmentations, dispensableMembers, maintenancePlanOf } from '../../../core/operations/planFreeSpace';
+import type { PlanReport } from '../../../core/operations/runPlan';
 import { goodIfSeen } from '../../../report/verdict';
 import { argument, field, inputOf } from '../../capability';
 import { memberNamed } from '../../health/members/memberFacts';

@@ -1,6 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/operations';
+import type { Plan, PlanStep } from '../../../core/operations/plan';
+import type { FreeSpacePlan } from '../../../core/operations/planFreeSpace';
+import type { StepReport } from '../../../core/operations/runPlan';
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
 import { namespaceWarning } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, nameText, numberText } from '../../../report/messageText';

@@ -1,6 +1,5 @@
-import type { HealthCheck } from '../../../core/health/healthReport';
-import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
-import type { Totals } from '../../../core/inspection/space/spaceTree';
+import type { HealthCheck } from '../../../core/health/checkHealth';
+import type { SpaceReport, Totals } from '../../../core/inspection/measureSpace';
 
 /** The space of a database file, as the member with the least space left reports it. Bytes. */
 export interface DatabaseSpace {

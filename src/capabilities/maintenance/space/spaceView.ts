@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { RankedKey } from '../../../core/inspection/space/largestKeys';
-import type { SpaceCause, SpaceReport } from '../../../core/inspection/space/measureSpace';
-import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
+import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../../core/inspection/measureSpace';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { buildTable } from '../../../report/buildTable';

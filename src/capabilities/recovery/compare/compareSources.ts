@@ -7,21 +7,18 @@ import {
   type CompareProgress,
   compareKeyspaces,
   type KeyDifference,
-} from '../../../core/keyspace/compare/compareKeyspaces';
-import {
   mappedKey,
   mappedReader,
   mappedSpans,
   type PrefixMapping,
   reversedMapping,
-} from '../../../core/keyspace/compare/prefixMapping';
+} from '../../../core/keyspace/compareKeyspaces';
+import type { Span } from '../../../core/keyspace/keyspaceReader';
 import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { limitedReader } from '../../../core/keyspace/limitedReader';
-import type { Span } from '../../../core/keyspace/partition';
-import { commonParts } from '../../../core/keyspace/readableKeyspace';
+import { commonParts, limitedReader } from '../../../core/keyspace/readableKeyspace';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { sameExceptUids } from '../../../core/writes/restoration/sameExceptUids';
-import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
+import type { ValueCodec } from '../../../core/writes/changePlan';
+import { sameExceptUids } from '../../../core/writes/restoration';
 import type { RunContext } from '../../capability';
 import { prefixesOfSources } from '../../knownRegistries';
 import { areSameClusters } from '../../sameCluster';

@@ -1,5 +1,5 @@
-import { isLoopbackUrl } from '../../../core/base/loopback';
-import { nameRoute } from '../../../core/base/routeName';
+import { nameRoute } from '../../../core/base/locations';
+import { isLoopbackUrl } from '../../../core/base/thisMachine';
 import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
+import type { DifferenceKind } from '../../../core/keyspace/compareKeyspaces';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { about, type ButtonAbout } from '../../../report/buttons';
 import { quoted } from '../../../report/keyInput';

@@ -1,8 +1,8 @@
 import { type BatchLimits, batchesOf } from '../../../core/base/collections';
-import { yieldIfDue } from '../../../core/base/yieldIfDue';
-import type { DescribedChange } from '../../../core/kubernetes';
+import { yieldIfDue } from '../../../core/base/concurrency';
+import type { DescribedChange } from '../../../core/kubernetes/describeChange';
 import { readTogether } from '../../../core/writes/changePlan';
-import { readStates } from '../../../core/writes/restoration/usableStates';
+import { readStates } from '../../../core/writes/objectIdentities';
 import type { RunContext } from '../../capability';
 import { describeWrite } from '../../keyContent';
 import type { Source } from '../../source';

@@ -1,8 +1,7 @@
 import { compareBytes, textFromBytes } from '../../../core/base/bytes';
-import type { KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
-import type { KeyNumbers } from '../../../core/keyspace/compare/sharedHistory';
+import type { KeyDifference, KeyNumbers } from '../../../core/keyspace/compareKeyspaces';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
+import type { FoundUser } from '../../../core/kubernetes/auditLog';
 
 /** A difference, and the revisions at which the two sides were read. */
 export interface ListedDifference extends KeyDifference {

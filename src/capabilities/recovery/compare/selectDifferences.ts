@@ -2,10 +2,10 @@
 
 import { compareBytes, emptyBytes } from '../../../core/base/bytes';
 import { getOrCreate, groupBy } from '../../../core/base/collections';
-import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
-import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/delimiters';
+import type { DifferenceKind } from '../../../core/keyspace/compareKeyspaces';
+import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/keyPattern';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { DescribedChange } from '../../../core/kubernetes';
+import type { DescribedChange } from '../../../core/kubernetes/describeChange';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { defaultLimit, type Listed } from '../../listed';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { ShapeType } from '../../../core/base/shape';
-import type { HeldStates } from '../../../core/keyspace/history/heldStates';
+import type { HeldStates } from '../../../core/keyspace/writeHistory';
 import { addEtcdPrefixes, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { sshHosts } from '../../../report/connectionConfiguration';
 import { prefixFromInput } from '../../../report/keyInput';

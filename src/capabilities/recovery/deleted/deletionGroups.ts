@@ -6,14 +6,17 @@ import { groupBy } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
+import { kindOfKey } from '../../../core/kubernetes/objectKinds';
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { replaceOpaque } from '../../../core/kubernetes/secrets/opaqueText';
-import { isSecretPath } from '../../../core/kubernetes/secrets/secretNames';
-import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
-import { publishedNames } from '../../../core/writes/restoration/planReturn';
-import { usableStates } from '../../../core/writes/restoration/usableStates';
+import { isSecretPath, replaceOpaque } from '../../../core/kubernetes/secretNames';
+import {
+  linksOf,
+  type ObjectLinks,
+  publishedNames,
+  usableStates,
+  whatItDependsOn,
+} from '../../../core/writes/objectIdentities';
 import { shownKey } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import { objectText } from '../../../report/whatChangedTexts';

@@ -1,10 +1,10 @@
 /** Finds out which deleted keys one source still has, and how far it can be trusted. */
 
 import * as l10n from '@vscode/l10n';
-import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
-import type { HeldStates } from '../../../core/keyspace/history/heldStates';
+import type { CompareProgress } from '../../../core/keyspace/compareKeyspaces';
 import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { HeldStates } from '../../../core/keyspace/writeHistory';
 import { withCurrentStates } from '../../../core/writes/changePlan';
 import { numberText } from '../../../report/messageText';
 import { gapSentence } from '../../completeness';

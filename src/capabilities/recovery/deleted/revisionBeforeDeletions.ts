@@ -1,12 +1,11 @@
 import { batchesOf } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
-import type { DeletedKey } from '../../../core/keyspace/history/deletedKeys';
+import { readPast } from '../../../core/keyspace/keyReads';
 import { keyText } from '../../../core/keyspace/keyText';
-import { readPast } from '../../../core/keyspace/readKey';
+import type { DeletedKey } from '../../../core/keyspace/liveHistory';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
-import { beforeDeletion } from '../../../core/writes/beforeDeletion';
 import { readTogether } from '../../../core/writes/changePlan';
-import { whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
+import { beforeDeletion, whatItDependsOn } from '../../../core/writes/objectIdentities';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 

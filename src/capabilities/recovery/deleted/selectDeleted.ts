@@ -3,10 +3,10 @@
 import { startsWithBytes } from '../../../core/base/bytes';
 import { groupBy } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
-import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { searchKeys } from '../../../core/keyspace/searchKeys';
+import type { TimeSpan } from '../../../core/keyspace/revisionClock';
+import { searchKeys } from '../../../core/keyspace/walkKeys';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { timeOfRevision } from '../../history/revisionTimes';

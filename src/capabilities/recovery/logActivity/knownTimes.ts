@@ -2,9 +2,10 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import { throwUnless } from '../../../core/base/errors';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import type { KeyRevision } from '../../../core/keyspace/history/liveHistory';
+import type { KeyRevision } from '../../../core/keyspace/liveHistory';
 import { registryPrefixes } from '../../../core/kubernetes/registryPath';
-import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
+import type { SnapshotStore } from '../../../core/snapshot/openSnapshot';
+import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
 import { renewTime } from '../../history/leaseTimes';
 import { knownRegistries } from '../../knownRegistries';
 

@@ -1,10 +1,11 @@
 import { emptyBytes } from '../../../core/base/bytes';
 import type { CallOptions } from '../../../core/base/keyValue';
-import { type Delimiters, parentOf } from '../../../core/keyspace/delimiters';
-import type { Deletion } from '../../../core/keyspace/history/deletedKeys';
+import { type Delimiters, parentOf } from '../../../core/keyspace/keyPattern';
+import type { Deletion } from '../../../core/keyspace/liveHistory';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
+import type { SnapshotStore } from '../../../core/snapshot/openSnapshot';
+import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
 import { type KnownTime, readKnownTimes } from './knownTimes';
 
 /** A key that was deleted, and does not exist at the end of the file either. */

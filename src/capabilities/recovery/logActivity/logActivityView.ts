@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import { groupBy, presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/shellWord';
-import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import { shellWord } from '../../../core/base/safeText';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { TimeSpan } from '../../../core/keyspace/revisionClock';
 import { buildTable } from '../../../report/buildTable';
 import { counted } from '../../../report/foundObjects';
 import { firstNames, nameText, numberText, numberTexts } from '../../../report/messageText';

@@ -2,12 +2,12 @@
 
 import { bytesFromText } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
-import { shellWord } from '../../../core/base/shellWord';
-import type { EtcdReader } from '../../../core/etcd';
-import { collectMembers } from '../../../core/health/members/collectMembers';
+import { shellWord } from '../../../core/base/safeText';
+import { keepingBytes, usesPowerShell } from '../../../core/base/thisMachine';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import { collectMembers } from '../../../core/health/collectMembers';
 import { allDistributions, distributions } from '../../../core/nodes/distributions';
-import type { DistributionId } from '../../../core/nodes/nodeSetup';
+import type { DistributionId } from '../../../core/nodes/nodeProfile';
 
 export interface LogCopy {
   /** Packs the log on the node, and writes the archive to this machine. */

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
+import type { SnapshotStore } from '../../../core/snapshot/openSnapshot';
+import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
 import { quoted } from '../../../report/keyInput';
 import { numberText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';

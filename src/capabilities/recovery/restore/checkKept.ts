@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import {
@@ -13,7 +13,7 @@ import {
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
-} from '../../../core/writes/restoration/checkRestored';
+} from '../../../core/writes/checkRestored';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { durationText, keysText } from '../../../report/messageText';

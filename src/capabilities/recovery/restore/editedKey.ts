@@ -2,11 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
-import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
+import { readKey } from '../../../core/keyspace/keyReads';
 import { keyText } from '../../../core/keyspace/keyText';
-import { readKey } from '../../../core/keyspace/readKey';
-import { compareObjects, nameOfElement } from '../../../core/kubernetes/diff/fieldChanges';
-import { hasSameDesiredState } from '../../../core/kubernetes/editing/omissions';
+import { oldestRevision } from '../../../core/keyspace/liveHistory';
+import { compareObjects, nameOfElement } from '../../../core/kubernetes/fieldChanges';
 import {
   type FieldPath,
   fieldAt,
@@ -16,8 +15,9 @@ import {
   objectAt,
   withValueAt,
 } from '../../../core/kubernetes/json';
-import { writeJson } from '../../../core/kubernetes/render/renderValue';
-import { factsIn } from '../../../core/writes/restoration/readObjects';
+import { hasSameDesiredState } from '../../../core/kubernetes/proposals';
+import { writeJson } from '../../../core/kubernetes/renderValue';
+import { factsIn } from '../../../core/writes/objectIdentities';
 import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import type { RunContext } from '../../capability';

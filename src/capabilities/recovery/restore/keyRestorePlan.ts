@@ -5,7 +5,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { isHeldByOther } from '../../../core/keyspace/locks';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { RestorationPlan } from '../../../core/writes/restoration/restoration';
+import type { RestorationPlan } from '../../../core/writes/restoration';
 import { namesOf } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
 import { ownerlessText, recreatedText } from '../../keys/omittedObjects';

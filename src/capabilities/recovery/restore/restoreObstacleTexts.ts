@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { AddressConflict } from '../../../core/writes/restoration/addresses';
-import type { VolumeState } from '../../../core/writes/restoration/claimedVolumes';
-import type { Obstacles } from '../../../core/writes/restoration/obstacles';
+import type { VolumeState } from '../../../core/writes/objectIdentities';
+import type { AddressConflict, Obstacles } from '../../../core/writes/restoreObstacles';
 import { namesOf } from '../../../report/keyInput';
 import { keysText, nameText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';

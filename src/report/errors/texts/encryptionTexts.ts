@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { ConfigurationProblemCode } from '../../../core/encryption/configuration/configurationError';
+import type { ConfigurationProblemCode } from '../../../core/encryption/encryptionConfiguration';
 import { numberText } from '../../messageText';
 import { type ErrorSubject, type ErrorTexts, ending, sentences } from './errorText';
 

@@ -3,13 +3,13 @@
  * number of keys.
  */
 import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
+import { Limiter } from '../../../core/base/concurrency';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import { Limiter } from '../../../core/base/limiter';
+import type { LevelChild } from '../../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { LevelChild } from '../../../core/keyspace/level';
-import { readTogether } from '../../../core/keyspace/limitedReader';
 import { listLevel } from '../../../core/keyspace/listLevel';
+import { readTogether } from '../../../core/keyspace/readableKeyspace';
 import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, knownResources } from '../../../core/kubernetes/registryPath';
 

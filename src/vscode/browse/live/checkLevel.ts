@@ -1,7 +1,7 @@
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readTogether } from '../../../core/keyspace/readableKeyspace';
 import { exists, type KeyNode, type LoadedLevel, type PrefixNode } from '../treeNode';
 import { cutAroundDirectories } from './levelPieces';
 

@@ -6,11 +6,11 @@ import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRes
 import { detailsOfPlainKey, type ObjectDetails, openDetails } from '../../../capabilities/keys/objectDetails';
 import { compareBytes, emptyBytes } from '../../../core/base/bytes';
 import { type KeyValue, nextKey } from '../../../core/base/keyValue';
-import { type Freshness, LiveRows } from '../../../core/etcd/live/liveRows';
-import type { Watchable } from '../../../core/etcd/watch/watchKeys';
+import { type Freshness, LiveRows } from '../../../core/etcd/liveRows';
+import type { Watchable } from '../../../core/etcd/watchKeys';
+import { childOfKey, chooseLevel, type LevelChild } from '../../../core/keyspace/keyReads';
+import type { Span } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { childOfKey, chooseLevel, type LevelChild } from '../../../core/keyspace/level';
-import type { Span } from '../../../core/keyspace/partition';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
 import type { ConnectionTree } from '../connectionTree';
 import { rowsOfChildren, withDeletedRows } from '../levelRows';

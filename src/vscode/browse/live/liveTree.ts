@@ -6,8 +6,8 @@
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import type { Disposable } from '../../../core/base/disposable';
 import { isEtcdscopeError, isOutage } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import type { Freshness } from '../../../core/etcd/live/liveRows';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { Freshness } from '../../../core/etcd/liveRows';
 import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
 import { hasPage } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';

@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { currentStore } from '../../../capabilities/source';
 import { DisposableOwner } from '../../../core/base/disposable';
-import { type Freshness, LiveRows, type RowChange } from '../../../core/etcd/live/liveRows';
-import { type Cell, cellText, formatKubectlDuration } from '../../../core/kubernetes/tables/cells';
-import { none } from '../../../core/kubernetes/tables/tableLayout';
+import { type Freshness, LiveRows, type RowChange } from '../../../core/etcd/liveRows';
+import { type Cell, cellText, formatKubectlDuration, none } from '../../../core/kubernetes/tableLayout';
 import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '../../../protocol/tableMessages';
 import { LockQueues } from './lockQueues';
 import { RemainingTimes } from './remainingTimes';

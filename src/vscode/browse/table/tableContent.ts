@@ -7,12 +7,12 @@ import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../cap
 import { currentStore, type Source } from '../../../capabilities/source';
 import { latin1FromBytes } from '../../../core/base/bytes';
 import { type KeyValue, leaseText, prefixRange } from '../../../core/base/keyValue';
-import { visible } from '../../../core/base/visible';
-import type { ValueBudget } from '../../../core/etcd/live/readKeys';
-import type { ObjectCells } from '../../../core/inspection/objectCells';
+import { visible } from '../../../core/base/safeText';
+import type { ValueBudget } from '../../../core/etcd/watchKeys';
+import type { ObjectCells } from '../../../core/inspection/valueTasks';
+import type { Span } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { findLockName } from '../../../core/keyspace/locks';
-import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
 import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { ProblemState, TableSort } from '../../../protocol/tableMessages';

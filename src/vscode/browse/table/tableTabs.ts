@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
+import { isRecord } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
-import { isRecord } from '../../../core/base/isRecord';
 import type { CommandId } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
 import { rowContext } from '../../../protocol/tableMessages';

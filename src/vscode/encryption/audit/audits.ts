@@ -9,8 +9,8 @@ import {
   planAudit,
   type SavedVerdict,
 } from '../../../capabilities/encryption';
+import { isRecord } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
-import { isRecord } from '../../../core/base/isRecord';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';

@@ -3,10 +3,14 @@ import type * as vscode from 'vscode';
 import { type AuditRequest, auditedReader } from '../../../capabilities/encryption';
 import { equalBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
-import { policyRuleFor } from '../../../core/encryption/audit/policy';
-import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
-import { type AuditableResource, findResources, secretsPrefixes } from '../../../core/encryption/audit/storedResources';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import {
+  type AuditableResource,
+  findResources,
+  policyPrefixes,
+  policyRuleFor,
+  secretsPrefixes,
+} from '../../../core/encryption/auditReport';
+import { findRegistries } from '../../../core/health/kubernetesFacts';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { numberText, shortened } from '../../../report/messageText';
 import { separator } from '../../shared/dialogs/dialogs';

@@ -5,21 +5,22 @@ import { rolloutView, runningServers } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
+import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/atRestEnvelope';
 import {
   type CreatedConfiguration,
   createEncryptionConfiguration,
   type KmsPlugin,
-} from '../../../core/encryption/configuration/createEncryptionConfiguration';
+  parseEncryptionConfiguration,
+} from '../../../core/encryption/configurationText';
+import { allKeyNames, type EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
 import {
-  allKeyNames,
-  type EncryptionConfiguration,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
-import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
-import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';
-import { countKeyUse, newestUse } from '../../../core/encryption/rollout/followKeyUse';
-import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+  configuredPrefixes,
+  countKeyUse,
+  newestUse,
+  nextRolloutFile,
+  rolloutStage,
+} from '../../../core/encryption/keyUse';
+import { findRegistries } from '../../../core/health/kubernetesFacts';
 import { numberText, shortened } from '../../../report/messageText';
 import { markdownOfReport } from '../../../report/writers/reportMarkdown';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';

@@ -12,8 +12,8 @@ import {
 import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
-import { allKeyNames } from '../../../core/encryption/configuration/encryptionConfiguration';
-import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
+import { allKeyNames } from '../../../core/encryption/encryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '../../../core/encryption/keyUse';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';

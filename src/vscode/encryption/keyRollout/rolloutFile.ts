@@ -6,8 +6,8 @@ import {
   type EncryptionProvider,
   hasKey,
   keyNamesOf,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
-import { namesOfKey, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
+} from '../../../core/encryption/encryptionConfiguration';
+import { namesOfKey, rolloutStage } from '../../../core/encryption/keyUse';
 import type { Rollout } from './rolloutMemory';
 
 /**

@@ -1,8 +1,8 @@
 import { memberKey, memberName } from '../../../capabilities/health';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/members/memberSpace';
-import { difference, quantile } from '../../../core/health/metrics/histogram';
-import type { Histogram, MemberMetrics } from '../../../core/health/metrics/memberMetrics';
+import type { Histogram, MemberMetrics } from '../../../core/health/memberMetrics';
+import { difference, quantile } from '../../../core/health/memberMetrics';
+import { spaceOf } from '../../../core/health/memberState';
 import { maxMembers, type SampleValues, type SampleView } from '../../../report/membersView';
 
 /**

@@ -21,7 +21,7 @@ import type { Source } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
-import type { TimelineLine, TimelineWrite } from '../../../core/inspection/whatChanged/changeTimeline';
+import type { TimelineLine, TimelineWrite } from '../../../core/inspection/changeTimeline';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { commands } from '../../../manifest/commands';

@@ -10,7 +10,7 @@ import {
   memberCommand,
   type PlanProgress,
 } from '../../../capabilities/maintenance';
-import type { MemberChange } from '../../../core/operations';
+import type { MemberChange } from '../../../core/operations/plan';
 import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import { connectedCluster, liveStore } from '../../shared/connections/connectedSource';

@@ -11,9 +11,9 @@ import {
   possibleLeaders,
 } from '../../../capabilities/maintenance';
 import { presentItems } from '../../../core/base/collections';
-import type { EtcdReader } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/members/memberSpace';
+import { spaceOf } from '../../../core/health/memberState';
 import { bytesText, nameText, shortened } from '../../../report/messageText';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import {

@@ -15,7 +15,7 @@ import { presentItems } from '../../../core/base/collections';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
-import type { RestorationCheck } from '../../../core/writes/restoration/checkRestored';
+import type { RestorationCheck } from '../../../core/writes/checkRestored';
 import { quoted } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';

@@ -11,7 +11,7 @@ import {
 } from '../../../capabilities/recovery';
 import { withHeldStates } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
-import { differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
+import { differenceOf } from '../../../core/keyspace/compareKeyspaces';
 import { commands } from '../../../manifest/commands';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';

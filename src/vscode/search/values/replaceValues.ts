@@ -4,7 +4,7 @@ import { skippedSentences } from '../../../capabilities/search/skippedValues';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { Rewrite } from '../../../core/writes/rewriteValues';
+import type { Rewrite } from '../../../core/writes/moveKeys';
 import { keysText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';

@@ -1,6 +1,5 @@
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
-import { DisposableStore } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import { DisposableStore, Emitter } from '../../../core/base/disposable';
 import { onFirstUse } from '../commandRegistry';
 import type { Connections } from '../connections/connection';
 import type { Log } from '../log';

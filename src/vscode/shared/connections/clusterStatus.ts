@@ -16,8 +16,7 @@ import {
   withResult,
 } from '../../../capabilities/health/overview/savedResults';
 import { presentItems } from '../../../core/base/collections';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import { DisposableOwner, Emitter } from '../../../core/base/disposable';
 import { commands } from '../../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 import { errorSummary } from '../../../report/errors/errorSentences';

@@ -1,8 +1,7 @@
 import type { Source } from '../../../capabilities/source';
-import type { Disposable } from '../../../core/base/disposable';
-import type { Event } from '../../../core/base/emitter';
+import type { Disposable, Event } from '../../../core/base/disposable';
 import type { EtcdscopeError } from '../../../core/base/errors';
-import type { ClusterCondition } from '../../../core/health/members/quorum';
+import type { ClusterCondition } from '../../../core/health/memberState';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';

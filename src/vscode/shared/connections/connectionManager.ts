@@ -1,5 +1,4 @@
-import { type Disposable, toDisposable } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import { type Disposable, Emitter, toDisposable } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';

@@ -1,8 +1,8 @@
 import type { Source } from '../../../capabilities/source';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage, throwIfAborted } from '../../../core/base/errors';
-import type { HistoryMark } from '../../../core/etcd';
-import type { ClusterCondition } from '../../../core/health/members/quorum';
+import type { HistoryMark } from '../../../core/etcd/clusterTypes';
+import type { ClusterCondition } from '../../../core/health/memberState';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '../../../sources/openedConnection';

@@ -1,8 +1,7 @@
 import * as vscode from 'vscode';
-import { DisposableOwner } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import { isRecord } from '../../../core/base/collections';
+import { DisposableOwner, Emitter } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { isRecord } from '../../../core/base/isRecord';
 import { settings } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { makeConnectionId, type ParsedConnections, parseConnections } from '../../../sources/settings/parseConnections';

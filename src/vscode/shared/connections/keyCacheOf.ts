@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../../core/base/collections';
-import { KeyCache } from '../../../core/keyspace/cache/keyCache';
+import { KeyCache } from '../../../core/keyspace/keyCache';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 
 /**

@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import { openEtcd } from '../../../core/etcd';
+import { openEtcd } from '../../../core/etcd/openEtcd';
 import { createOpenConnection } from '../../../sources/openConnection';
 import type { OpenConnection } from '../../../sources/openedConnection';
 import type { Log } from '../log';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { isRecord } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
-import { isRecord } from '../../../core/base/isRecord';
 import type { CommandName } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
 import type { Button } from '../../../report/buttons';

@@ -6,7 +6,7 @@
  * open stays in its tab. A new page goes to the tab that has asked for it, otherwise to the oldest one.
  */
 import * as vscode from 'vscode';
-import { isRecord } from '../../../core/base/isRecord';
+import { isRecord } from '../../../core/base/collections';
 import { commands } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
 import { moveAsideMessage, navigateMessage, type PagePlace } from '../../../protocol/navigation';

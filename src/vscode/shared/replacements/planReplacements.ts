@@ -1,14 +1,13 @@
 import type { KeyGroup, SkippedValues, SkipReason } from '../../../capabilities/search/skippedValues';
 import { hexFromBytes } from '../../../core/base/bytes';
+import { yieldIfDue } from '../../../core/base/concurrency';
 import { type CallOptions, type KeyValue, prefixRange } from '../../../core/base/keyValue';
-import { yieldIfDue } from '../../../core/base/yieldIfDue';
-import { RawFilter } from '../../../core/inspection/search/rawFilter';
+import { RawFilter } from '../../../core/inspection/searchValues';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
+import type { MessageTypeOf } from '../../../core/kubernetes/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { pagesBelow, readPages } from '../../../core/writes/changePages';
-import type { CopyRewrite } from '../../../core/writes/moveKeys';
-import type { RewriteRequest } from '../../../core/writes/rewriteValues';
+import { pagesBelow, readPages } from '../../../core/writes/changePlan';
+import type { CopyRewrite, RewriteRequest } from '../../../core/writes/moveKeys';
 import { type Excerpt, excerptsOf } from './excerpts';
 import { type ReplacedValue, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 

@@ -13,28 +13,24 @@ import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { startsOfLines } from '../../../core/base/lines';
-import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
-import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
+import { startsOfLines } from '../../../core/base/regularFile';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
+import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { isEditError } from '../../../core/kubernetes/encode/editError';
-import type { LayerKind } from '../../../core/kubernetes/layers/layer';
-import { unpackValue } from '../../../core/kubernetes/layers/unpackValue';
-import { unescapedYaml } from '../../../core/kubernetes/layers/valueText';
-import type { MessageText } from '../../../core/kubernetes/messages/messageDocument';
-import type { MessageType, MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
+import { isEditError } from '../../../core/kubernetes/editError';
+import type { MessageText } from '../../../core/kubernetes/messageDocument';
+import type { MessageType, MessageTypeOf } from '../../../core/kubernetes/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { copiedNames } from '../../../core/kubernetes/search/copiedNames';
-import type { Replacement } from '../../../core/kubernetes/search/replaceText';
-import type { TextQuery } from '../../../core/kubernetes/search/valueQuery';
-import { isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
-import { containsSecretObject, isSecretByName } from '../../../core/kubernetes/secrets/secretKeys';
+import { containsSecretObject, isSecretByName, isSecretObject } from '../../../core/kubernetes/secretNames';
 import {
+  copiedNames,
   formatOneLineJsonInThread,
   renderInThread,
   replacementsInThread,
   textOfMessageInThread,
-} from '../../../core/kubernetes/thread';
+} from '../../../core/kubernetes/textThread';
+import { unescapedYaml, unpackValue } from '../../../core/kubernetes/unpackValue';
+import type { Replacement, TextQuery } from '../../../core/kubernetes/valueQuery';
 
 const yamlForm: ObjectForm = { language: 'yaml', hideManagedFields: true };
 

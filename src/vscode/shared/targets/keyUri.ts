@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { presentItems } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyPath';
-import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
+import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyText';
+import type { ShownEntry } from '../../../core/kubernetes/objectParts';
 import { keyScheme } from '../../../manifest/ids';
 import type { KeyTarget, PrefixTarget } from './keyTarget';
 
@@ -28,7 +28,7 @@ export interface DocumentTarget extends KeyTarget, DocumentOptions {}
 
 /**
  * Returns the URI of a key's document. Each key has one document that can be edited: the authority is the connection's
- * id, and the path is the key's canonical path (core/keyspace/keyPath.ts). A query makes the document read-only:
+ * id, and the path is the key's canonical path (core/keyspace/keyText.ts). A query makes the document read-only:
  * `revision=N` for the key at a revision, `format=F` for a different format of its value, in this order. Instead of a
  * format, `text=NAME` and `bytes=NAME` are for one entry of a Secret or a ConfigMap, which can be edited.
  * @throws EtcdscopeError `key.tooLong` for a key of more than {@link maxDocumentKey} bytes.

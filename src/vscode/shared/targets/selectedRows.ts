@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { emptyBytes, hexFromBytes, startsWithBytes } from '../../../core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { limitedReader, unitedSpans } from '../../../core/keyspace/limitedReader';
+import { limitedReader, unitedSpans } from '../../../core/keyspace/readableKeyspace';
 import { showInformationMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import { isKeyTarget, isPrefixTarget, type KeyTarget, type PrefixTarget, rowsOf } from './keyTarget';

@@ -1,4 +1,4 @@
-import { Emitter } from '../../../core/base/emitter';
+import { Emitter } from '../../../core/base/disposable';
 import { throwUnless } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
 

@@ -13,7 +13,7 @@ import {
 } from '../../../capabilities/history/blame/blameTexts';
 import { utcSpanText } from '../../../capabilities/history/timeSpanTexts';
 import { presentItems } from '../../../core/base/collections';
-import { fieldEdit } from '../../../core/kubernetes/blame/fieldLines';
+import { fieldEdit } from '../../../core/kubernetes/fieldBlame';
 import { fieldAt } from '../../../core/kubernetes/json';
 import { commands } from '../../../manifest/commands';
 import { nameText, numberText } from '../../../report/messageText';

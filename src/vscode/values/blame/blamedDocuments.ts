@@ -10,15 +10,19 @@ import {
   type WrittenState,
 } from '../../../capabilities/history/blame/keyStates';
 import type { Source } from '../../../capabilities/source';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/emitter';
+import { type Disposable, DisposableStore, Emitter } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { fieldHistory, isCurrentField, storedPathOf } from '../../../core/kubernetes/blame/fieldHistory';
-import { type FieldLine, fieldLines } from '../../../core/kubernetes/blame/fieldLines';
-import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
+import { valueOfNode } from '../../../core/kubernetes/editError';
+import {
+  type FieldLine,
+  fieldHistory,
+  fieldLines,
+  isCurrentField,
+  storedPathOf,
+} from '../../../core/kubernetes/fieldBlame';
 import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
-import { readNodesInThread } from '../../../core/kubernetes/thread';
+import { readNodesInThread } from '../../../core/kubernetes/textThread';
 import { findAuditLog } from '../../shared/connections/auditLogs';
 import { otherFiles } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';

@@ -5,8 +5,8 @@ import * as vscode from 'vscode';
 import { readDefinition, readNames } from '../../../capabilities/values';
 import { successorOf } from '../../../capabilities/values/reviewWrite';
 import { presentItems } from '../../../core/base/collections';
-import { type FieldShape, shapeOfKind } from '../../../core/kubernetes/editing/fieldShapes';
-import { type LinePart, ObjectText } from '../../../core/kubernetes/editing/objectText';
+import { type FieldShape, type LinePart, ObjectText, shapeOfKind } from '../../../core/kubernetes/fieldShapes';
+import type { JsonValue } from '../../../core/kubernetes/json';
 import {
   type Cursor,
   cursorAt,
@@ -14,11 +14,11 @@ import {
   namedObjectsAt,
   type Proposal,
   proposalsAt,
+  type QuickFix,
+  quickFixesAt,
   scalarText,
   shapeAtCursor,
-} from '../../../core/kubernetes/editing/proposals';
-import { type QuickFix, quickFixesAt } from '../../../core/kubernetes/editing/quickFixes';
-import type { JsonValue } from '../../../core/kubernetes/json';
+} from '../../../core/kubernetes/proposals';
 import { firstNames, shortened, withoutControls } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';

@@ -5,12 +5,12 @@ import { isObjectKey, type ObjectForm } from '../../../capabilities/values/docum
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey } from '../../../core/keyspace/readKey';
+import { readKey } from '../../../core/keyspace/keyReads';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import type { MessageText } from '../../../core/kubernetes/messages/messageDocument';
-import type { MessageType } from '../../../core/kubernetes/messages/messageType';
+import type { MessageText } from '../../../core/kubernetes/messageDocument';
+import type { MessageType } from '../../../core/kubernetes/messageType';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { decodeContentInThread, renderInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
+import { decodeContentInThread, renderInThread, textOfMessageInThread } from '../../../core/kubernetes/textThread';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';

@@ -1,8 +1,9 @@
 import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
 import type { ObjectForm } from '../../../capabilities/values/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
-import type { AtRestNames, DecodedValue, LayerKind } from '../../../core/kubernetes';
-import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
+import type { AtRestNames } from '../../../core/kubernetes/atRestLabel';
+import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
+import type { ShownEntry } from '../../../core/kubernetes/objectParts';
 import type { binaryLanguage } from '../../../manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 

@@ -9,10 +9,10 @@ import {
 } from '../../../capabilities/values/documentFormat';
 import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
+import { layersText } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { layersText } from '../../../core/kubernetes/layers/layer';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { formatOneLineJsonInThread, textOfMessageInThread } from '../../../core/kubernetes/thread';
+import { formatOneLineJsonInThread, textOfMessageInThread } from '../../../core/kubernetes/textThread';
 import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -1,13 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { chooseEditMode } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
-import type { DecodedValue } from '../../../core/kubernetes';
-import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/dataEntries';
-import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { textOfBytes } from '../../../core/kubernetes/encode/notation';
-import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
+import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
+import { decodeValue, invalidJsonAt } from '../../../core/kubernetes/decodeValue';
+import { guessLanguage, textOfBytes } from '../../../core/kubernetes/notation';
+import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/objectParts';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { guessLanguage } from '../../../core/kubernetes/text/guessLanguage';
 import { binaryLanguage } from '../../../manifest/ids';
 import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';

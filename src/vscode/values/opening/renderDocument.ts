@@ -8,17 +8,15 @@ import {
 } from '../../../capabilities/values/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
-import type { DecodedValue } from '../../../core/kubernetes';
-import { corruptedObjectAt } from '../../../core/kubernetes/corruption';
-import { textOfBytes } from '../../../core/kubernetes/encode/notation';
-import { invalidJsonAt } from '../../../core/kubernetes/invalidJson';
+import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
+import { layersText } from '../../../core/kubernetes/decodedValue';
+import { corruptedObjectAt, invalidJsonAt } from '../../../core/kubernetes/decodeValue';
 import { isJsonObject } from '../../../core/kubernetes/json';
-import { layersText } from '../../../core/kubernetes/layers/layer';
+import { mayBeEncodedText, textOfBytes } from '../../../core/kubernetes/notation';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { renderHex } from '../../../core/kubernetes/render/renderStructure';
-import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
-import { mayBeEncodedText } from '../../../core/kubernetes/text/encodedText';
-import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '../../../core/kubernetes/thread';
+import { renderHex } from '../../../core/kubernetes/renderValue';
+import { isHelmConfigMap, isSecretObject } from '../../../core/kubernetes/secretNames';
+import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '../../../core/kubernetes/textThread';
 import { binaryLanguage } from '../../../manifest/ids';
 import { nameText, numberTexts, shortened } from '../../../report/messageText';
 import type { fromEncoding } from '../../shared/values/textEncoding';
@@ -100,7 +98,7 @@ async function renderChosen(
     return { content, isEditable: isExact };
   }
   if (notation === 'messagePack') {
-    const { textOfMessagePack } = await import('../../../core/kubernetes/encode/messagePack');
+    const { textOfMessagePack } = await import('../../../core/kubernetes/messagePack');
     const { text, isEditable } = textOfMessagePack(value) ?? {};
     return text === undefined
       ? undefined

@@ -8,10 +8,10 @@ import { type Remark, reviewWrite } from '../../../capabilities/values/reviewWri
 import { bytesFromText } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type ErrorFacts, throwUnless } from '../../../core/base/errors';
-import { readKey } from '../../../core/keyspace/readKey';
-import { ObjectText } from '../../../core/kubernetes/editing/objectText';
-import { type EditProblem, isEditError } from '../../../core/kubernetes/encode/editError';
-import { prepareValidation } from '../../../core/kubernetes/thread/index';
+import { readKey } from '../../../core/keyspace/keyReads';
+import { type EditProblem, isEditError } from '../../../core/kubernetes/editError';
+import { ObjectText } from '../../../core/kubernetes/fieldShapes';
+import { prepareValidation } from '../../../core/kubernetes/textThread';
 import { keyScheme, kubernetesSource } from '../../../manifest/ids';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';

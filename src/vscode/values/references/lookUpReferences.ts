@@ -1,6 +1,6 @@
-import type { ReadAtOptions } from '../../../core/keyspace/countKeys';
+import type { ReadAtOptions } from '../../../core/keyspace/keyReads';
 import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
-import type { Reference } from '../../../core/kubernetes/references/referencesOf';
+import type { Reference } from '../../../core/kubernetes/references';
 
 export interface FoundReference {
   readonly reference: Reference;

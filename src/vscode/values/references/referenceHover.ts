@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
 import { detailSentences } from '../../../capabilities/keys/objectDetailTexts';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { Reference } from '../../../core/kubernetes/references/referencesOf';
+import type { Reference } from '../../../core/kubernetes/references';
 import { shortenedKey } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';

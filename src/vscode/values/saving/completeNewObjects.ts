@@ -6,7 +6,7 @@ import type { Disposable } from '../../../core/base/disposable';
 import { throwUnless } from '../../../core/base/errors';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { renderInThread } from '../../../core/kubernetes/thread';
+import { renderInThread } from '../../../core/kubernetes/textThread';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { DocumentStates } from '../documentStates';

@@ -11,7 +11,7 @@ import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { isEditError } from '../../../core/kubernetes/encode/editError';
+import { isEditError } from '../../../core/kubernetes/editError';
 import { digestOfContent, isSameState, type KeyState, stateOf } from './baseRevision';
 import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveRequest } from './saveRequest';
 

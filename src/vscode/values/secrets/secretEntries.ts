@@ -1,8 +1,8 @@
 import { hasEncodedData } from '../../../capabilities/values/documentFormat';
 import { textFromBytes } from '../../../core/base/bytes';
-import type { DecodedValue } from '../../../core/kubernetes';
-import { secretDataOf } from '../../../core/kubernetes/secrets/secretContent';
-import { packedTextsInThread } from '../../../core/kubernetes/thread';
+import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
+import { secretDataOf } from '../../../core/kubernetes/secretNames';
+import { packedTextsInThread } from '../../../core/kubernetes/textThread';
 
 /** A value in the data of a Secret. */
 export interface SecretEntry {

@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import { openEtcd } from '../../../../src/core/etcd';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { plainEnvironment } from '../../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd';
 import { seededRandom } from '../../../support/seededRandom';

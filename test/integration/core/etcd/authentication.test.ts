@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type EtcdOptions, type EtcdStore, openEtcd } from '../../../../src/core/etcd';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { type EtcdOptions, openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 
 const bytes = bytesFromText;

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { type EtcdOptions, type EtcdStore, openEtcd } from '../../../../src/core/etcd';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { type EtcdOptions, openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { freePorts, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { eventually } from '../../../support/eventually';
 import { startTcpProxy } from '../../../support/tcpProxy';
@@ -267,7 +268,7 @@ describe('closing', function () {
     const [refused] = await freePorts(1);
     try {
       const script = `
-        const { openEtcd } = require(${JSON.stringify(join(__dirname, '../../../../src/core/etcd/index.js'))});
+        const { openEtcd } = require(${JSON.stringify(join(__dirname, '../../../../src/core/etcd/openEtcd.js'))});
         const ca = ${JSON.stringify(etcd.certificates?.ca)};
         (async () => {
           const store = await openEtcd({ endpoints: ${JSON.stringify(etcd.endpoints)}, tls: { ca } });

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { freePorts, type RunningEtcd, startEtcd, withEtcd } from '../../../support/etcd';
 
 const key = bytesFromText('/hung');

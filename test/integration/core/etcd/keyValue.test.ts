@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 

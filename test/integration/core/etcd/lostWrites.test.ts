@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import { type EtcdStore, type LostWrite, openEtcd } from '../../../../src/core/etcd';
+import type { LostWrite } from '../../../../src/core/etcd/clusterTypes';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd';
 import { eventually } from '../../../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../../../support/tcpProxy';

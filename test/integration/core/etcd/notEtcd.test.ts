@@ -5,9 +5,9 @@ import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Server, type Socket } from 'node:net';
 import { rootCertificates } from 'node:tls';
 import { hasCode } from '../../../../src/core/base/errors';
-import { openEtcd } from '../../../../src/core/etcd';
 import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { reach } from '../../../../src/core/etcd/reach';
+import { reach } from '../../../../src/core/etcd/internal/reach';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { freePorts, makeCertificates, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 
 const timeouts = { connect: 400, call: 1000 };

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findStore } from '../../../../src/core/snapshot/increments/backupParts';
+import { findStore } from '../../../../src/core/snapshot/backupParts';
 import { openStore } from '../../../../src/sources/files/openStore';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 

@@ -6,8 +6,8 @@ import { bytesFromText, hexFromBytes, textFromBytes } from '../../../../src/core
 import { groupBy } from '../../../../src/core/base/collections';
 import { hasCode } from '../../../../src/core/base/errors';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import type { EtcdStore } from '../../../../src/core/etcd';
-import type { WriteAheadLog } from '../../../../src/core/snapshot';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import type { WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 
 const everything = prefixRange(new Uint8Array(0));
 const lastKey = bytesFromText('/last');

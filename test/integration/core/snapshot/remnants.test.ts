@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { openEtcd } from '../../../../src/core/etcd';
-import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/history/deletedKeys';
-import { openSnapshot } from '../../../../src/core/snapshot';
-import { carryOutRestoration, planRestoration } from '../../../../src/core/writes/restoration/restoration';
-import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
+import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/liveHistory';
+import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
+import { plainCodec } from '../../../../src/core/writes/changePlan';
+import { carryOutRestoration, planRestoration } from '../../../../src/core/writes/restoration';
 import { startEtcd } from '../../../support/etcd';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 

@@ -7,9 +7,15 @@ import { promisify } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { useProcessors } from '../../../../src/core/base/processors';
-import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { describeSnapshot, openSnapshot, type SnapshotStore, snapshotStatus } from '../../../../src/core/snapshot';
+import {
+  describeSnapshot,
+  openSnapshot,
+  type SnapshotStore,
+  snapshotStatus,
+} from '../../../../src/core/snapshot/openSnapshot';
 import { findEtcd, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { seededRandom } from '../../../support/seededRandom';
 import { writeDatabase } from '../../../unit/core/snapshot/databaseWriter';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import { openWriteAheadLog } from '../../../../src/core/snapshot';
+import { openWriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 import { startRestorableEtcd, withEtcd } from '../../../support/etcd';
 import { deleteFirstFile, withIndexOf, withoutPagesOf } from '../../../support/etcd/damagedFiles';
 import { fillLogFile } from '../../../support/etcd/fillLogFile';

@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
-import { readLoggedPuts } from '../../../../src/core/snapshot/wal/loggedPuts';
+import { encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
+import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../../src/core/encryption/configurationText';
+import { readLoggedPuts } from '../../../../src/core/snapshot/logFiles';
 import { withEtcd } from '../../../support/etcd';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');

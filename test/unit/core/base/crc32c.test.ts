@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { crc32c } from '../../../../src/core/base/crc32c';
+import { crc32c } from '../../../../src/core/base/checksums';
 import { seededRandom } from '../../../support/seededRandom';
 
 describe('crc32c', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isUnencrypted } from '../../../../src/core/base/loopback';
+import { isUnencrypted } from '../../../../src/core/base/thisMachine';
 
 describe('what crosses a network without TLS', () => {
   for (const url of [

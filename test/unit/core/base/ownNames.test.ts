@@ -4,8 +4,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, utimes } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { noteProcess } from '../../../../src/core/base/folderProcess';
-import { makeOwnFolder, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownNames';
+import { makeOwnFolder, noteProcess, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownFiles';
 import { skip } from '../../../support/skip';
 import { skipOnWindows } from '../../../support/windows';
 

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes, textFromBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../../src/core/base/errors';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { type DecryptedValue, decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
-import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
-import type { KmsDecryptRequest } from '../../../../src/core/encryption/kmsDecrypt';
-import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
+import type { KmsDecryptRequest } from '../../../../src/core/encryption/atRestCiphers';
+import { type DecryptedValue, decryptAtRest, encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configurationText';
+import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
 import { allKeys, oneOfEach, plugin, secondKms, secret32, value } from './envelopes';
 
 const etcdKey = bytesFromText('/registry/secrets/default/token');

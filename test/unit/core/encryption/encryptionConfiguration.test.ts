@@ -2,22 +2,21 @@ import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
+import { decryptAtRest, encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
+import { localProviderKinds, localProviders } from '../../../../src/core/encryption/atRestEnvelope';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../../src/core/encryption/configurationText';
 import {
   type ConfigurationError,
-  isConfigurationError,
-} from '../../../../src/core/encryption/configuration/configurationError';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import {
   type EncryptionProvider,
   groupResourceFrom,
   groupResourceText,
+  isConfigurationError,
   providersOf,
-} from '../../../../src/core/encryption/configuration/encryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
-import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
-import { localProviderKinds, localProviders } from '../../../../src/core/encryption/localProviders';
-import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
+} from '../../../../src/core/encryption/encryptionConfiguration';
+import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
 
 const secret16 = Buffer.from('sixteen bytes ok').toString('base64');
 const secret32 = Buffer.from('thirty-two bytes are this long..').toString('base64');

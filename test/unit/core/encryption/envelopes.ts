@@ -1,8 +1,13 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import { sealAesCbc, sealAesGcm, sealExtendedNonceGcm, sealSecretbox } from '../../../../src/core/encryption/ciphers';
-import type { EncryptedObject } from '../../../../src/core/encryption/envelope/atRestEnvelope';
-import { writeEncryptedObject } from '../../../../src/core/encryption/envelope/encryptedObject';
+import type { EncryptedObject } from '../../../../src/core/encryption/atRestEnvelope';
+import {
+  sealAesCbc,
+  sealAesGcm,
+  sealExtendedNonceGcm,
+  sealSecretbox,
+} from '../../../../src/core/encryption/atRestEnvelope';
+import { writeEncryptedObject } from '../../../../src/core/encryption/internal/envelope/encryptedObject';
 
 /** Encrypted values made by hand, for what the real cluster's state lacks. */
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import type { AtRestEnvelope } from '../../../../src/core/encryption/envelope/atRestEnvelope';
-import { parseAtRest } from '../../../../src/core/encryption/envelope/parseAtRest';
+import type { AtRestEnvelope } from '../../../../src/core/encryption/atRestEnvelope';
+import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
 import { seededRandom } from '../../../support/seededRandom';
 import { oneOfEach, secondKms, value } from './envelopes';
 

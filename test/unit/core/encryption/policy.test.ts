@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
-import type { EncryptionPolicy } from '../../../../src/core/encryption/audit/policy';
-import { policyPrefixes } from '../../../../src/core/encryption/audit/policyPrefixes';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
+import { encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
+import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
+import type { EncryptionPolicy } from '../../../../src/core/encryption/auditReport';
+import { policyPrefixes } from '../../../../src/core/encryption/auditReport';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../../src/core/encryption/configurationText';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { nextRolloutFile, rolloutStage } from '../../../../src/core/encryption/rollout/rolloutStage';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../../src/core/encryption/configurationText';
+import { nextRolloutFile, rolloutStage } from '../../../../src/core/encryption/keyUse';
 
 describe('the files of a rollout', () => {
   const plugin = { name: 'vault', endpoint: 'unix:///run/kms.sock' };

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Transport } from '../../../../src/core/etcd';
-import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { usualMetricsAddresses } from '../../../../src/core/etcd/members/advertisedAddress';
+import type { Transport } from '../../../../src/core/etcd/endpoint';
+import { parseEndpoints, usualMetricsAddresses } from '../../../../src/core/etcd/endpoint';
 
 describe('the usual addresses of metrics', () => {
   const ssh = { routeTo: () => assert.fail(), close: () => undefined };

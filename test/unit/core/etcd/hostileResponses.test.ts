@@ -3,8 +3,8 @@ import { inspect } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
-import { WatchResponseReader } from '../../../../src/core/etcd/watch/watchMessages';
+import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import { WatchResponseReader } from '../../../../src/core/etcd/internal/watch/watchMessages';
 import {
   BinaryReader,
   BinaryWriter,
@@ -13,7 +13,8 @@ import {
   writeInt64,
   writeMessage,
   writeText,
-} from '../../../../src/core/etcd/wire';
+} from '../../../../src/core/etcd/internal/wire';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { type HostileServer, hostilePaths, rejectsWith, startHostileServer } from '../../../support/etcd';
 
 const key = bytesFromText('/a');

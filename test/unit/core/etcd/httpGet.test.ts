@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { readCertificate } from '../../../../src/core/etcd/members/handshake';
-import { HttpReader } from '../../../../src/core/etcd/members/httpGet';
+import { readCertificate } from '../../../../src/core/etcd/internal/members/handshake';
+import { HttpReader } from '../../../../src/core/etcd/internal/members/httpGet';
 import { makeCertificates, type TestCertificates } from '../../../support/etcd/certificates';
 
 describe('reading over HTTP from a member', () => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { Cluster } from '../../../../src/core/etcd/cluster';
 import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { MemberChannel } from '../../../../src/core/etcd/memberChannel';
-import { MemberAccess } from '../../../../src/core/etcd/members/memberAccess';
-import type { TlsMaterial } from '../../../../src/core/etcd/tlsMaterial';
+import { Cluster } from '../../../../src/core/etcd/internal/cluster';
+import { MemberChannel } from '../../../../src/core/etcd/internal/memberChannel';
+import type { TlsMaterial } from '../../../../src/core/etcd/internal/tlsMaterial';
+import { MemberAccess } from '../../../../src/core/etcd/memberAccess';
 
 const credentials = { username: 'root', password: 'secret' };
 

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
-import { isLoopback } from '../../../../src/core/base/loopback';
-import { statusMethod } from '../../../../src/core/etcd/clusterMessages';
-import { type Endpoint, parseEndpoints } from '../../../../src/core/etcd/endpoint';
-import { advertisedAddress } from '../../../../src/core/etcd/members/advertisedAddress';
-import { alarmListMethod, authStatusMethod, hashKvMethod } from '../../../../src/core/etcd/members/memberMessages';
+import { isLoopback } from '../../../../src/core/base/thisMachine';
+import { advertisedAddress, type Endpoint, parseEndpoints } from '../../../../src/core/etcd/endpoint';
+import { statusMethod } from '../../../../src/core/etcd/internal/clusterMessages';
+import {
+  alarmListMethod,
+  authStatusMethod,
+  hashKvMethod,
+} from '../../../../src/core/etcd/internal/members/memberMessages';
 import {
   BinaryWriter,
   writeFlag,
@@ -11,7 +14,7 @@ import {
   writeMessage,
   writeNumber,
   writeText,
-} from '../../../../src/core/etcd/wire';
+} from '../../../../src/core/etcd/internal/wire';
 
 function message(write: (writer: BinaryWriter) => void): Uint8Array {
   const writer = new BinaryWriter();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ErrorFacts, hasCode } from '../../../../src/core/base/errors';
-import { checkTlsMaterial, type TlsOptions } from '../../../../src/core/etcd/tlsMaterial';
+import type { TlsOptions } from '../../../../src/core/etcd/clusterTypes';
+import { checkTlsMaterial } from '../../../../src/core/etcd/internal/tlsMaterial';
 import { makeCertificates } from '../../../support/etcd/certificates';
 
 describe('TLS material', () => {

@@ -6,8 +6,8 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
-import { readCertificateFields } from '../../../../src/core/etcd/tls/certificateFields';
-import { findDistrust } from '../../../../src/core/etcd/tls/verifyServer';
+import { readCertificateFields } from '../../../../src/core/etcd/internal/tls/certificateFields';
+import { findDistrust } from '../../../../src/core/etcd/internal/tls/verifyServer';
 import { joinCertificates, serverCases } from '../../../integration/connections/likeEtcdctl/serverCertificates';
 import {
   authorityShape,

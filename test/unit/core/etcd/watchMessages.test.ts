@@ -4,7 +4,7 @@ import {
   encodeWatchCreate,
   encodeWatchProgress,
   WatchResponseReader,
-} from '../../../../src/core/etcd/watch/watchMessages';
+} from '../../../../src/core/etcd/internal/watch/watchMessages';
 import { seededRandom } from '../../../support/seededRandom';
 
 const bytes = bytesFromText;

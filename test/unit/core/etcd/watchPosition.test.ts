@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import type { WatchEvent } from '../../../../src/core/etcd';
-import { WatchPosition } from '../../../../src/core/etcd/watch/watchPosition';
+import { WatchPosition } from '../../../../src/core/etcd/internal/watch/watchPosition';
+import type { WatchEvent } from '../../../../src/core/etcd/watchKeys';
 import { seededRandom } from '../../../support/seededRandom';
 
 function event(name: string): WatchEvent {

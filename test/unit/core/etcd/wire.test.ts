@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes } from '../../../../src/core/base/bytes';
-import { authenticateMethod, memberListMethod, statusMethod } from '../../../../src/core/etcd/clusterMessages';
+import { authenticateMethod, memberListMethod, statusMethod } from '../../../../src/core/etcd/internal/clusterMessages';
 import {
   deleteRangeMethod,
   rangeMethod,
@@ -8,8 +8,8 @@ import {
   readTransactionMethod,
   sharingRangeMethod,
   transactionMethod,
-} from '../../../../src/core/etcd/keyValueMessages';
-import { BinaryReader, BinaryWriter } from '../../../../src/core/etcd/wire';
+} from '../../../../src/core/etcd/internal/keyValueMessages';
+import { BinaryReader, BinaryWriter } from '../../../../src/core/etcd/internal/wire';
 
 const bytes = bytesFromText;
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join('').replaceAll(' ', ''), 'hex'));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
+import { evaluateHealth } from '../../../../src/core/health/checkHealth';
+import type { CheckStatus } from '../../../../src/core/health/checkResult';
 import type { Problem } from '../../../../src/core/health/healthFacts';
-import type { CheckStatus } from '../../../../src/core/health/healthReport';
 import {
   allTook,
   checkOf,

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { clockOffset } from '../../../../src/core/health/members/measureMember';
-import { leaderOf, quorumOf } from '../../../../src/core/health/members/quorum';
-import { alarmType, statusAlarms } from '../../../../src/core/health/members/statusAlarms';
+import { clockOffset } from '../../../../src/core/health/internal/members/measureMember';
+import { alarmType, leaderOf, quorumOf, statusAlarms } from '../../../../src/core/health/memberState';
 import { memberFacts, statusFacts, unreachable } from '../../../support/healthFacts';
 
 describe('clockOffset', () => {

@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
-import { countOf, difference, HistogramBuilder, quantile } from '../../../../src/core/health/metrics/histogram';
-import { type Histogram, MetricsMemory } from '../../../../src/core/health/metrics/memberMetrics';
-import { prometheusSamples } from '../../../../src/core/health/metrics/prometheusText';
-import { readMemberMetrics, wantedFamilies } from '../../../../src/core/health/metrics/readMemberMetrics';
+import {
+  countOf,
+  difference,
+  type Histogram,
+  HistogramBuilder,
+  MetricsMemory,
+  prometheusSamples,
+  quantile,
+} from '../../../../src/core/health/memberMetrics';
+import { readMemberMetrics, wantedFamilies } from '../../../../src/core/health/readMetrics';
 import { seededRandom } from '../../../support/seededRandom';
 
 function samples(text: string) {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { Lexer } from 'yaml';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { type Collector, inspect } from '../../../../src/core/inspection/inspect';
-import { searchValues } from '../../../../src/core/inspection/search/searchValues';
+import { searchValues } from '../../../../src/core/inspection/searchValues';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { walkValues } from '../../../../src/core/keyspace/walkValues';
-import { parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
-import { maxAtOnce } from '../../../../src/core/kubernetes/thread';
+import { walkValues } from '../../../../src/core/keyspace/walkKeys';
+import { maxAtOnce } from '../../../../src/core/kubernetes/textThread';
+import { parseFieldQuery } from '../../../../src/core/kubernetes/valueQuery';
 import { withLoopTurns } from '../../../support/loopTurns';
 import { MemoryReader } from '../../../support/memoryReader';
 

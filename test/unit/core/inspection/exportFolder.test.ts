@@ -3,7 +3,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { exportFolder } from '../../../../src/core/inspection/exportFolder';
+import { exportFolder } from '../../../../src/core/inspection/exportKeys';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { privateFileMode } from '../../../support/windows';

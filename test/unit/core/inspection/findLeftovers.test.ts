@@ -4,7 +4,7 @@ import {
   terminatingFinding,
 } from '../../../../src/capabilities/maintenance/leftovers/leftoverFindings';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
+import { findLeftovers } from '../../../../src/core/inspection/findLeftovers';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { MemoryReader } from '../../../support/memoryReader';
 

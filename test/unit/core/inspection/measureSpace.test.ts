@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { measureSpace } from '../../../../src/core/inspection/space/measureSpace';
-import { type Area, SpaceTree, type Totals } from '../../../../src/core/inspection/space/spaceTree';
+import { type Area, measureSpace, SpaceTree, type Totals } from '../../../../src/core/inspection/measureSpace';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { decodeValue, isJsonObject } from '../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { isJsonObject } from '../../../../src/core/kubernetes/json';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { seededRandom } from '../../../support/seededRandom';

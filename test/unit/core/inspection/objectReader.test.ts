@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { ObjectReader } from '../../../../src/core/inspection/whatChanged/objectReader';
+import { ObjectReader } from '../../../../src/core/inspection/objectReader';
 import { MemoryReader } from '../../../support/memoryReader';
 
 describe('the Pods of a workload', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
-import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
+import { findLeftovers } from '../../../../src/core/inspection/findLeftovers';
+import { storedVersions } from '../../../../src/core/inspection/storedVersions';
 import { MemoryReader } from '../../../support/memoryReader';
 
 function readerOf(objects: Readonly<Record<string, object>>): MemoryReader {

@@ -8,10 +8,10 @@ import { emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
 import { prefixRange } from '../../../../src/core/base/keyValue';
-import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
+import { storedVersions } from '../../../../src/core/inspection/storedVersions';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { walkValues } from '../../../../src/core/keyspace/walkValues';
-import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot';
+import { walkValues } from '../../../../src/core/keyspace/walkKeys';
+import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
 import { unpackDemoSnapshot } from '../../../support/demo/demoEtcd';
 
 describe('scanning a snapshot file', () => {

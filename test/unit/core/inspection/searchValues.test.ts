@@ -2,17 +2,19 @@ import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { searchValues, type ValuesProgress } from '../../../../src/core/inspection/search/searchValues';
+import { searchValues, type ValuesProgress } from '../../../../src/core/inspection/searchValues';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { decodeValue, encodeNew, renderYaml } from '../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { encodeNew } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
+import { replacementsInThread } from '../../../../src/core/kubernetes/textThread';
 import {
   fieldQueryOrProblem,
   parseFieldQuery,
   type TextQuery,
   type ValueQuery,
-} from '../../../../src/core/kubernetes/search/valueQuery';
-import { replacementsInThread } from '../../../../src/core/kubernetes/thread';
+} from '../../../../src/core/kubernetes/valueQuery';
 import { valueReplacer } from '../../../../src/vscode/shared/replacements/replaceInValue';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';

@@ -3,10 +3,10 @@ import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
 import { endOfKeyspace, type KeyRange, prefixRange, type RangeRequest } from '../../../../src/core/base/keyValue';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
+import { isInRange, reaches, type Span } from '../../../../src/core/keyspace/keyspaceReader';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/limitedReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { isInRange, reaches, type Span } from '../../../../src/core/keyspace/partition';
+import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/readableKeyspace';
 import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 

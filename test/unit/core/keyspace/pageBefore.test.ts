@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { listPageBefore } from '../../../../src/core/keyspace/pageBefore';
+import { listLevel, listPageBefore } from '../../../../src/core/keyspace/listLevel';
 import { MemoryReader } from '../../../support/memoryReader';
 import { seededRandom } from '../../../support/seededRandom';
 

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { type KeyRange, prefixRange } from '../../../../src/core/base/keyValue';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { unitedSpans } from '../../../../src/core/keyspace/limitedReader';
-import { isReadable, readablePrefixes } from '../../../../src/core/keyspace/readableKeyspace';
+import { isReadable, readablePrefixes, unitedSpans } from '../../../../src/core/keyspace/readableKeyspace';
 
 const prefix = (text: string): KeyRange => prefixRange(bytesFromText(text));
 const key = (text: string): KeyRange => ({ key: bytesFromText(text) });

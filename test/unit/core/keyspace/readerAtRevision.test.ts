@@ -9,7 +9,7 @@ import { hasCode } from '../../../../src/core/base/errors';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { readerAtRevision } from '../../../../src/core/keyspace/keyspaceReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot';
+import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');

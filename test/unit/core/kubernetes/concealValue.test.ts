@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
+import { concealValue } from '../../../../src/core/kubernetes/concealValue';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
 import { jsonLine } from '../../../../src/report/writers/dataFormats';
 
 describe('what leaves the extension as data', () => {

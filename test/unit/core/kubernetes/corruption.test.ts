@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { decodeValue, encodeEdit, isJsonObject, renderYaml } from '../../../../src/core/kubernetes';
-import { corruptedAt, looksCutOff } from '../../../../src/core/kubernetes/corruption';
+import { corruptedAt, decodeValue, looksCutOff } from '../../../../src/core/kubernetes/decodeValue';
+import { encodeEdit } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { isJsonObject } from '../../../../src/core/kubernetes/json';
 import { describeRegistryKey, registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../support/kubernetesA';
 
 describe('kubernetes: values that an API server cannot read', () => {

@@ -1,15 +1,21 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { decodeValue, type JsonValue, renderJson, renderYaml } from '../../../../src/core/kubernetes';
-import { fieldHistory } from '../../../../src/core/kubernetes/blame/fieldHistory';
-import { fieldEdit, fieldLines, lineOfChange } from '../../../../src/core/kubernetes/blame/fieldLines';
-import { fieldOwners } from '../../../../src/core/kubernetes/blame/fieldOwners';
-import { leafPaths } from '../../../../src/core/kubernetes/blame/fieldPaths';
-import { objectState } from '../../../../src/core/kubernetes/blame/objectState';
-import { readNodes } from '../../../../src/core/kubernetes/encode/readYamlText';
-import { valueOfNode } from '../../../../src/core/kubernetes/encode/textNode';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { valueOfNode } from '../../../../src/core/kubernetes/editError';
+import {
+  fieldEdit,
+  fieldHistory,
+  fieldLines,
+  fieldOwners,
+  leafPaths,
+  lineOfChange,
+  objectState,
+} from '../../../../src/core/kubernetes/fieldBlame';
+import { readNodes } from '../../../../src/core/kubernetes/internal/encode/readYamlText';
+import type { JsonValue } from '../../../../src/core/kubernetes/json';
 import { type FieldPath, fieldAt } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
 import { storedKeys, truthFiles } from '../../../support/kubernetesA';
 
 // biome-ignore lint/suspicious/noExplicitAny: JSON as the API server returned it

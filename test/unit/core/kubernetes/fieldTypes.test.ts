@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { isKubernetesObject } from '../../../../src/capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { hasWrongFieldType } from '../../../../src/core/kubernetes/fieldTypes';
-import { renderJson } from '../../../../src/core/kubernetes/render/renderValue';
+import { hasWrongFieldType } from '../../../../src/core/kubernetes/objectParts';
+import { renderJson } from '../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../support/kubernetesA';
 
 describe('an object that is stored as JSON', () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { decodeValue } from '../../../../src/core/kubernetes';
-import { invalidJsonAt } from '../../../../src/core/kubernetes/invalidJson';
+import { decodeValue, invalidJsonAt } from '../../../../src/core/kubernetes/decodeValue';
 
 describe('a text that is meant as JSON', () => {
   const cases: readonly (readonly [string, number | undefined])[] = [

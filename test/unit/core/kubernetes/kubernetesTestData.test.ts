@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import { emptyBytes } from '../../../../src/core/base/bytes';
-import { decodeValue, renderJson, renderYaml } from '../../../../src/core/kubernetes';
-import { sortedKeys } from '../../../../src/core/kubernetes/render/fieldOrder';
-import { writeYaml } from '../../../../src/core/kubernetes/render/writeYaml';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { sortedKeys } from '../../../../src/core/kubernetes/internal/render/fieldOrder';
+import { renderJson, renderYaml, writeYaml } from '../../../../src/core/kubernetes/renderValue';
 import { kubernetesTestData, type TestObject } from '../../../support/kubernetesTestData';
 
 /** Each with its reason. Names as in the test data, releases in brackets where only theirs differ. */

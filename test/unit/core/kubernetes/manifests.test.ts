@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import {
-  type DecodedValue,
-  decodeValue,
-  isJsonObject,
-  type JsonObject,
-  ManifestList,
-  manifestOf,
-} from '../../../../src/core/kubernetes';
-import { placesOf } from '../../../../src/core/kubernetes/references/objectKinds';
+import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { isJsonObject, type JsonObject } from '../../../../src/core/kubernetes/json';
+import { ManifestList, manifestOf } from '../../../../src/core/kubernetes/manifests';
+import { placesOf } from '../../../../src/core/kubernetes/objectKinds';
 import { storedKeys, truthFiles } from '../../../support/kubernetesA';
 
 interface StoredObject {

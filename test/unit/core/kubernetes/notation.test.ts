@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { bytesFromNotation, isEditError, type Notation, textOfBytes } from '../../../../src/core/kubernetes';
+import { isEditError } from '../../../../src/core/kubernetes/editError';
+import { bytesFromNotation, type Notation, textOfBytes } from '../../../../src/core/kubernetes/notation';
 import { seededRandom } from '../../../support/seededRandom';
 
 describe('bytes as text that can be edited', () => {

@@ -2,17 +2,14 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText, equalBytes } from '../../../../src/core/base/bytes';
-import {
-  decodeValue,
-  encodeEdit,
-  isJsonObject,
-  type JsonObject,
-  manifestOf,
-  renderYaml,
-} from '../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { encodeEdit } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { matchValues } from '../../../../src/core/kubernetes/internal/search/matchValues';
+import { isJsonObject, type JsonObject } from '../../../../src/core/kubernetes/json';
+import { manifestOf } from '../../../../src/core/kubernetes/manifests';
 import { objectOfKey } from '../../../../src/core/kubernetes/registryObjects';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
+import { renderYaml } from '../../../../src/core/kubernetes/renderValue';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 
 /** Objects that OpenShift's own Go types wrote, see the README beside them. */

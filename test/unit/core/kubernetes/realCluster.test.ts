@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import { textFromBytes } from '../../../../src/core/base/bytes';
-import {
-  type DecodedValue,
-  decodeValue,
-  decodeValueMetadata,
-  describeRegistryKey,
-  isJsonObject,
-  type JsonObject,
-  renderJson,
-  renderYaml,
-} from '../../../../src/core/kubernetes';
-import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
+import { decodeValue, decodeValueMetadata } from '../../../../src/core/kubernetes/decodeValue';
+import { isJsonObject, type JsonObject } from '../../../../src/core/kubernetes/json';
+import { describeRegistryKey, registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
 import { type StoredKey, storedKeys, truthFiles } from '../../../support/kubernetesA';
 
 interface ServedResource {

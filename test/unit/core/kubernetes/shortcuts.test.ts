@@ -2,24 +2,21 @@
 
 import assert from 'node:assert/strict';
 import { emptyBytes } from '../../../../src/core/base/bytes';
-import { summarizeObject } from '../../../../src/core/inspection/leftovers/objectFacts';
-import { decodeCreated } from '../../../../src/core/inspection/whatChanged/objectChanges';
-import { decodedIn, fieldsFor } from '../../../../src/core/inspection/whatChanged/writtenObject';
-import { corruptedAt } from '../../../../src/core/kubernetes/corruption';
+import { summarizeObject } from '../../../../src/core/inspection/internal/leftovers/objectFacts';
+import { decodeCreated } from '../../../../src/core/inspection/internal/whatChanged/objectChanges';
+import { decodedIn, fieldsFor } from '../../../../src/core/inspection/internal/whatChanged/writtenObject';
 import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
-import { decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { writeOrigin } from '../../../../src/core/kubernetes/diff/writeOrigin';
-import { isJsonObject, type JsonValue } from '../../../../src/core/kubernetes/json';
-import { parseJson } from '../../../../src/core/kubernetes/parseJson';
-import { maxNesting } from '../../../../src/core/kubernetes/problem';
-import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
-import { FieldSelection, skippedField } from '../../../../src/core/kubernetes/protobuf/fieldSelection';
+import { corruptedAt, decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { writeOrigin } from '../../../../src/core/kubernetes/describeChange';
+import { parseJson } from '../../../../src/core/kubernetes/internal/parseJson';
+import { matchValues } from '../../../../src/core/kubernetes/internal/search/matchValues';
+import { isJsonObject, type JsonValue, maxNesting } from '../../../../src/core/kubernetes/json';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../../src/core/kubernetes/kubectlTables';
 import { describeRegistryKey } from '../../../../src/core/kubernetes/registryPath';
-import { findKind, type MessageType } from '../../../../src/core/kubernetes/schema/schema';
-import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
-import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
-import { wholeObject } from '../../../../src/core/kubernetes/secrets/shownValue';
-import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../../src/core/kubernetes/tables/builtInTables';
+import { FieldSelection, findKind, type MessageType, skippedField } from '../../../../src/core/kubernetes/schema';
+import { wholeObject } from '../../../../src/core/kubernetes/shownValue';
+import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/valueQuery';
+import { hasEnvelope } from '../../../../src/core/kubernetes/wireFormat';
 import { storedKeys } from '../../../support/kubernetesA';
 import { seededRandom } from '../../../support/seededRandom';
 

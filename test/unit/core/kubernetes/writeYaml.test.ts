@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import type { JsonValue } from '../../../../src/core/kubernetes';
-import { writeJson } from '../../../../src/core/kubernetes/render/renderValue';
-import { writeYaml } from '../../../../src/core/kubernetes/render/writeYaml';
+import type { JsonValue } from '../../../../src/core/kubernetes/json';
+import { writeJson, writeYaml } from '../../../../src/core/kubernetes/renderValue';
 import { seededRandom } from '../../../support/seededRandom';
 
 /** Texts that some reader of YAML takes for something else, and ones that only look so. */

@@ -4,10 +4,8 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { assumeSetup } from '../../../../src/core/nodes/distributions';
-import { writeCommands, writeScript } from '../../../../src/core/nodes/nodeScript';
-import type { NodeSetup } from '../../../../src/core/nodes/nodeSetup';
-import type { NodeStep } from '../../../../src/core/nodes/nodeStep';
+import { assumeSetup, writeCommands, writeScript } from '../../../../src/core/nodes/distributions';
+import type { NodeSetup, NodeStep } from '../../../../src/core/nodes/nodeProfile';
 import { relocateBlock } from '../../../support/relocateBlock';
 import { skip } from '../../../support/skip';
 

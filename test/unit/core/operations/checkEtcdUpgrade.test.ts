@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import type { MemberFacts } from '../../../../src/core/health/healthFacts';
-import { checkEtcdUpgrade, upgradeTargets } from '../../../../src/core/operations';
-import type { EtcdUpgradeOptions } from '../../../../src/core/operations/etcdUpgrade/checkEtcdUpgrade';
-import { refusedFlags } from '../../../../src/core/operations/etcdUpgrade/etcdFlags';
+import type { EtcdUpgradeOptions } from '../../../../src/core/operations/checkEtcdUpgrade';
+import { checkEtcdUpgrade, refusedFlags, upgradeTargets } from '../../../../src/core/operations/checkEtcdUpgrade';
 import { healthFacts, memberFacts, statusFacts, unreachable } from '../../../support/healthFacts';
 
 /** What the view shows in addition to a report. */

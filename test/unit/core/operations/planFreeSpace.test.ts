@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict';
 import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import {
-  type FreeSpaceOptions,
-  maintenancePlanOf,
-  type PlanStep,
-  planFreeSpace,
-} from '../../../../src/core/operations';
-import { conditionOfStep } from '../../../../src/core/operations/conditions';
+import type { PlanStep } from '../../../../src/core/operations/plan';
+import { conditionOfStep } from '../../../../src/core/operations/plan';
+import { type FreeSpaceOptions, maintenancePlanOf, planFreeSpace } from '../../../../src/core/operations/planFreeSpace';
 import {
   healthFacts,
   memberFacts,

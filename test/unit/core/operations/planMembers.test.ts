@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
 import { assumeSetup } from '../../../../src/core/nodes/distributions';
-import { launchCommand } from '../../../../src/core/nodes/drivers/launchCommand';
-import { type MemberChange, planMemberChange, votesOf } from '../../../../src/core/operations';
+import { launchCommand } from '../../../../src/core/nodes/internal/drivers/launchCommand';
+import { type MemberChange, votesOf } from '../../../../src/core/operations/plan';
+import { planMemberChange } from '../../../../src/core/operations/planMembers';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
 
 const peerUrls = ['https://10.0.0.9:2380'];

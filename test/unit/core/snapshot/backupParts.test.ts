@@ -1,11 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  chooseParts,
-  endStoreAt,
-  listEnds,
-  listParts,
-  type Moment,
-} from '../../../../src/core/snapshot/increments/backupParts';
+import { chooseParts, endStoreAt, listEnds, listParts, type Moment } from '../../../../src/core/snapshot/backupParts';
 
 describe('the parts of a store', () => {
   const ranges = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { RowKeysBuilder } from '../../../../src/core/snapshot/keyIndex/rowKeys';
-import { countLiveRows } from '../../../../src/core/snapshot/survey/liveKeys';
+import { RowKeysBuilder } from '../../../../src/core/snapshot/internal/keyIndex/rowKeys';
+import { countLiveRows } from '../../../../src/core/snapshot/internal/survey/liveKeys';
 import { seededRandom } from '../../../support/seededRandom';
 import { awkwardKeys } from './awkwardKeys';
 

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ErrorFactName, EtcdscopeError } from '../../../../src/core/base/errors';
-import { openSnapshot } from '../../../../src/core/snapshot';
-import { formatOf } from '../../../../src/core/snapshot/archive/fileFormat';
+import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
+import { formatOf } from '../../../../src/core/snapshot/unpacking';
 import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts';
 
 /** The beginning of a file, its format, and a part of what the user reads. */

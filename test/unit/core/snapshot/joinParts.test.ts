@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { closeSync, openSync } from 'node:fs';
-import { buildIndexPart } from '../../../../src/core/snapshot/keyIndex/buildKeyIndex';
-import { follow, joinParts, sharedPart } from '../../../../src/core/snapshot/keyIndex/joinParts';
-import { KeyIndex } from '../../../../src/core/snapshot/keyIndex/keyIndex';
-import type { KeyIndexData, ReadPart } from '../../../../src/core/snapshot/keyIndex/keyIndexData';
-import { sortShare } from '../../../../src/core/snapshot/keyIndex/sortShare';
+import { buildIndexPart } from '../../../../src/core/snapshot/internal/keyIndex/buildKeyIndex';
+import { follow, joinParts, sharedPart } from '../../../../src/core/snapshot/internal/keyIndex/joinParts';
+import { KeyIndex } from '../../../../src/core/snapshot/internal/keyIndex/keyIndex';
+import type { KeyIndexData, ReadPart } from '../../../../src/core/snapshot/internal/keyIndex/keyIndexData';
+import { sortShare } from '../../../../src/core/snapshot/internal/keyIndex/sortShare';
 import { seededRandom } from '../../../support/seededRandom';
 import { writeDatabase } from './databaseWriter';
 import { etcdContent, randomHistory } from './storedHistory';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { compareBytes, concatBytes } from '../../../../src/core/base/bytes';
-import { groupKeys } from '../../../../src/core/snapshot/keyIndex/groupedKeys';
-import { joinParts, sharedPart } from '../../../../src/core/snapshot/keyIndex/joinParts';
-import { EntryColumns, type ReadPart } from '../../../../src/core/snapshot/keyIndex/keyIndexData';
-import { Keys } from '../../../../src/core/snapshot/keyIndex/keys';
-import { RowKeysBuilder } from '../../../../src/core/snapshot/keyIndex/rowKeys';
-import { sortShare } from '../../../../src/core/snapshot/keyIndex/sortShare';
+import { groupKeys } from '../../../../src/core/snapshot/internal/keyIndex/groupedKeys';
+import { joinParts, sharedPart } from '../../../../src/core/snapshot/internal/keyIndex/joinParts';
+import { EntryColumns, type ReadPart } from '../../../../src/core/snapshot/internal/keyIndex/keyIndexData';
+import { Keys } from '../../../../src/core/snapshot/internal/keyIndex/keys';
+import { RowKeysBuilder } from '../../../../src/core/snapshot/internal/keyIndex/rowKeys';
+import { sortShare } from '../../../../src/core/snapshot/internal/keyIndex/sortShare';
 import { seededRandom } from '../../../support/seededRandom';
 import { awkwardKeys } from './awkwardKeys';
 

@@ -5,7 +5,12 @@ import { gunzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { type KeyValue, prefixRange } from '../../../../src/core/base/keyValue';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { describeSnapshot, openSnapshot, type SnapshotStore, snapshotStatus } from '../../../../src/core/snapshot';
+import {
+  describeSnapshot,
+  openSnapshot,
+  type SnapshotStore,
+  snapshotStatus,
+} from '../../../../src/core/snapshot/openSnapshot';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import { skip } from '../../../support/skip';
 import { TemporaryFiles } from './temporaryFiles';

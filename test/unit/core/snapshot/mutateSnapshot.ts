@@ -7,7 +7,7 @@ import { bytesFromText } from '../../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
 import { endOfKeyspace } from '../../../../src/core/base/keyValue';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { describeSnapshot, openSnapshot } from '../../../../src/core/snapshot';
+import { describeSnapshot, openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 
 export interface MutationOutcome {

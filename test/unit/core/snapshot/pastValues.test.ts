@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { openSnapshot } from '../../../../src/core/snapshot';
+import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
 import { claimPages, writeDatabase } from './databaseWriter';
 import { etcdContent } from './storedHistory';
 import { TemporaryFiles } from './temporaryFiles';

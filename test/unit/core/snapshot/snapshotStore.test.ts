@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { compareBytes } from '../../../../src/core/base/bytes';
 import { endOfKeyspace, type KeyValue, type RangeRequest } from '../../../../src/core/base/keyValue';
-import { openSnapshot, type SnapshotEvent, type SnapshotStore } from '../../../../src/core/snapshot';
+import type { SnapshotEvent } from '../../../../src/core/snapshot/internal/indexedStore';
+import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 import { type DatabaseOptions, writeDatabase } from './databaseWriter';

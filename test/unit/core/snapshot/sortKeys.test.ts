@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { compareBytes, concatBytes } from '../../../../src/core/base/bytes';
-import { SortingRoom, sameKeyFlag, sortKeys } from '../../../../src/core/snapshot/keyIndex/sortKeys';
+import { SortingRoom, sameKeyFlag, sortKeys } from '../../../../src/core/snapshot/internal/keyIndex/sortKeys';
 import { seededRandom } from '../../../support/seededRandom';
 import { awkwardKeys } from './awkwardKeys';
 

@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
+import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
 import { exportKeys } from '../../../../src/core/inspection/exportKeys';
 import type { InspectionProgress } from '../../../../src/core/inspection/inspect';
-import { searchValues } from '../../../../src/core/inspection/search/searchValues';
-import { measureSpace } from '../../../../src/core/inspection/space/measureSpace';
-import { compareKeyspaces } from '../../../../src/core/keyspace/compare/compareKeyspaces';
-import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot';
+import { measureSpace } from '../../../../src/core/inspection/measureSpace';
+import { searchValues } from '../../../../src/core/inspection/searchValues';
+import { compareKeyspaces } from '../../../../src/core/keyspace/compareKeyspaces';
+import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 import { guardedPut, LogWriter } from './logWriter';
 
 /** At this revision, no file has the value of `/a`, because it was written before the log begins. */

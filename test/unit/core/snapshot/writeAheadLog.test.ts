@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode, isEtcdscopeError } from '../../../../src/core/base/errors';
-import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot';
+import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { seededRandom } from '../../../support/seededRandom';
 import { guardedPut, LogWriter, message, put } from './logWriter';

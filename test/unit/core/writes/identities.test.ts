@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { decodeValue, type JsonObject } from '../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import type { JsonObject } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import type { PlannedChange } from '../../../../src/core/writes/changePlan';
-import { withIdentities } from '../../../../src/core/writes/restoration/identities';
-import { linksOf } from '../../../../src/core/writes/restoration/objectLinks';
-import { plainCodec } from '../../../../src/core/writes/restoration/valueCodec';
+import { plainCodec } from '../../../../src/core/writes/changePlan';
+import { linksOf, withIdentities } from '../../../../src/core/writes/objectIdentities';
 
 describe('objects that are copied into a cluster', () => {
   const [a, b] = ['a', 'b'].map(digit => `${digit.repeat(8)}-1111-4111-8111-${digit.repeat(12)}`) as [string, string];

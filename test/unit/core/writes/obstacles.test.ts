@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { decodeValue, encodeEdit, encodeNew, type JsonObject, renderJson } from '../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { encodeEdit, encodeNew } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject } from '../../../../src/core/kubernetes/json';
 import { objectAt } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import type { AddressConflict } from '../../../../src/core/writes/restoration/addresses';
-import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/restoration/binding';
-import { findObstacles } from '../../../../src/core/writes/restoration/obstacles';
-import { type FormerKey, planRestoration } from '../../../../src/core/writes/restoration/restoration';
+import { renderJson } from '../../../../src/core/kubernetes/renderValue';
+import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/internal/restoration/binding';
+import { type FormerKey, planRestoration } from '../../../../src/core/writes/restoration';
+import type { AddressConflict } from '../../../../src/core/writes/restoreObstacles';
+import { findObstacles } from '../../../../src/core/writes/restoreObstacles';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { linksOf } from '../../../../src/core/writes/restoration/objectLinks';
-import { planReturn } from '../../../../src/core/writes/restoration/planReturn';
-import { replaceUids } from '../../../../src/core/writes/restoration/replaceUids';
+import { planReturn } from '../../../../src/core/writes/internal/restoration/planReturn';
+import { replaceUids } from '../../../../src/core/writes/internal/restoration/replaceUids';
+import { linksOf } from '../../../../src/core/writes/objectIdentities';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 

@@ -4,11 +4,12 @@ import { healthReport } from '../../../../src/capabilities/health/checks/healthR
 import { quorumView } from '../../../../src/capabilities/health/members/quorumView';
 import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import { freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
-import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
+import { evaluateHealth } from '../../../../src/core/health/checkHealth';
+import { defaultThresholds } from '../../../../src/core/health/checkResult';
 import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { quorumOf } from '../../../../src/core/health/members/quorum';
-import { defaultThresholds } from '../../../../src/core/health/thresholds';
-import { checkEtcdUpgrade, planFreeSpace } from '../../../../src/core/operations';
+import { quorumOf } from '../../../../src/core/health/memberState';
+import { checkEtcdUpgrade } from '../../../../src/core/operations/checkEtcdUpgrade';
+import { planFreeSpace } from '../../../../src/core/operations/planFreeSpace';
 import {
   denied,
   healthFacts,

@@ -10,16 +10,18 @@ import type { SelectedDeletions } from '../../../../src/capabilities/recovery/de
 import { verdictText as restoreVerdict } from '../../../../src/capabilities/recovery/restore/restoreCheckTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { auditEncryption } from '../../../../src/core/encryption/audit/auditEncryption';
-import type { AuditReport } from '../../../../src/core/encryption/audit/auditReport';
-import { createEncryptionConfiguration } from '../../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../../src/core/encryption/sealAtRest';
-import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
-import { measureSpace } from '../../../../src/core/inspection/space/measureSpace';
-import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
-import type { SnapshotDescription } from '../../../../src/core/snapshot';
-import type { RestorationCheck } from '../../../../src/core/writes/restoration/checkRestored';
+import { encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
+import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
+import type { AuditReport } from '../../../../src/core/encryption/auditReport';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../../src/core/encryption/configurationText';
+import { findLeftovers } from '../../../../src/core/inspection/findLeftovers';
+import { measureSpace } from '../../../../src/core/inspection/measureSpace';
+import { storedVersions } from '../../../../src/core/inspection/storedVersions';
+import type { SnapshotDescription } from '../../../../src/core/snapshot/snapshotDescription';
+import type { RestorationCheck } from '../../../../src/core/writes/checkRestored';
 import { deletedKey, searchedSource, viewOfDeleted } from '../../../support/deletedKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { UnusableAddress } from '../../../../core/etcd';
-import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+import type { UnusableAddress } from '../../../../core/etcd/endpoint';
+import type { CheckMeasures, CheckOf } from '../../../../core/health/checkHealth';
+import type { MemberFinding } from '../../../../core/health/checkResult';
 import { proxyReadsText } from '../../../../report/intermediaryText';
 import { adviseOnDefragmenting, describeUnavailable } from '../../../../report/memberStateText';
 import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';

@@ -1,4 +1,5 @@
-import type { CheckId, CheckMeasures, CheckOf, CheckStatus, MemberFinding } from '../../../../core/health/healthReport';
+import type { CheckId, CheckMeasures, CheckOf } from '../../../../core/health/checkHealth';
+import type { CheckStatus, MemberFinding } from '../../../../core/health/checkResult';
 
 /** A command that a finding offers as a button. */
 export type AdviceAction =

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../../core/base/collections';
-import type { Limit, Unit } from '../../../../core/health/checks/checkResult';
+import type { Limit, Unit } from '../../../../core/health/checkResult';
 import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
 import * as quantity from '../../../../report/quantityText';
 

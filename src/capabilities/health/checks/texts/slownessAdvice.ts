@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '../../../../core/health/checks/checkTools';
+import { isProblem } from '../../../../core/health/checkResult';
 import type { Cluster } from './checkText';
 
 /**

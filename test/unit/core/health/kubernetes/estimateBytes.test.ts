@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../../src/core/base/keyValue';
-import { estimateBytes } from '../../../../../src/core/health/kubernetes/estimateBytes';
+import { estimateBytes } from '../../../../../src/core/health/internal/kubernetes/estimateBytes';
 import { MemoryReader } from '../../../../support/memoryReader';
 
 async function estimateOf(sizes: readonly number[], count: number) {

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { auditEncryption } from '../../../../../src/core/encryption/audit/auditEncryption';
-import { policyPrefixes } from '../../../../../src/core/encryption/audit/policyPrefixes';
-import { findResources, secretsPrefixes } from '../../../../../src/core/encryption/audit/storedResources';
-import { createEncryptionConfiguration } from '../../../../../src/core/encryption/configuration/createEncryptionConfiguration';
-import { parseEncryptionConfiguration } from '../../../../../src/core/encryption/configuration/parseEncryptionConfiguration';
-import { encryptAtRest } from '../../../../../src/core/encryption/sealAtRest';
-import { findRegistries, hasKubernetes } from '../../../../../src/core/health/kubernetes/findRegistries';
-import { kubernetesFacts } from '../../../../../src/core/health/kubernetes/kubernetesFacts';
-import { valueSizes } from '../../../../../src/core/health/kubernetes/valueSizes';
+import { encryptAtRest } from '../../../../../src/core/encryption/atRestCiphers';
+import { auditEncryption } from '../../../../../src/core/encryption/auditEncryption';
+import { findResources, policyPrefixes, secretsPrefixes } from '../../../../../src/core/encryption/auditReport';
+import {
+  createEncryptionConfiguration,
+  parseEncryptionConfiguration,
+} from '../../../../../src/core/encryption/configurationText';
+import { valueSizes } from '../../../../../src/core/health/internal/kubernetes/valueSizes';
+import { findRegistries, hasKubernetes, kubernetesFacts } from '../../../../../src/core/health/kubernetesFacts';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { healthFacts, statusOf } from '../../../../support/healthFacts';
 import { MemoryReader } from '../../../../support/memoryReader';

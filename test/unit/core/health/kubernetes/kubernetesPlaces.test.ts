@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { placesBelow } from '../../../../../src/core/health/kubernetes/kubernetesPlaces';
+import { placesBelow } from '../../../../../src/core/health/internal/kubernetes/kubernetesPlaces';
 import { MemoryReader } from '../../../../support/memoryReader';
 
 describe('places below a directory', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { otherPrefixes } from '../../../../../src/core/health/kubernetes/keyspaceFacts';
+import { otherPrefixes } from '../../../../../src/core/health/internal/kubernetes/keyspaceFacts';
 import { checkOf, healthFacts } from '../../../../support/healthFacts';
 import { MemoryReader } from '../../../../support/memoryReader';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../../src/core/base/errors';
-import { kubernetesFacts } from '../../../../../src/core/health/kubernetes/kubernetesFacts';
-import { valueSizes } from '../../../../../src/core/health/kubernetes/valueSizes';
+import { valueSizes } from '../../../../../src/core/health/internal/kubernetes/valueSizes';
+import { kubernetesFacts } from '../../../../../src/core/health/kubernetesFacts';
 import { type KeyChange, MemoryReader } from '../../../../support/memoryReader';
 
 const kibibyte = 1024;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
+import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
 import { trafficRiskTexts } from '../../../../../src/report/whatChangedTexts';
 import {
   cluster,

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { type Timeline, whatChangedView } from '../../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { differenceHistory } from '../../../../../src/core/inspection/whatChanged/differenceHistory';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
-import { RevisionClock } from '../../../../../src/core/keyspace/history/revisionClock';
-import type { AuditEntry, AuditLog } from '../../../../../src/core/kubernetes/audit/auditLog';
+import { differenceHistory, whatChanged } from '../../../../../src/core/inspection/whatChanged';
+import { RevisionClock } from '../../../../../src/core/keyspace/revisionClock';
+import type { AuditEntry, AuditLog } from '../../../../../src/core/kubernetes/auditLog';
 import { objectProblemText } from '../../../../../src/report/whatChangedTexts';
 import { WrittenHistory } from '../../../../support/recordedIncidents';
 import {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
-import { jsonOf } from '../../../../../src/core/inspection/whatChanged/writtenObject';
-import { decodeValue } from '../../../../../src/core/kubernetes';
-import { leafPaths } from '../../../../../src/core/kubernetes/blame/fieldPaths';
+import { jsonOf } from '../../../../../src/core/inspection/internal/whatChanged/writtenObject';
+import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
+import { concealValue } from '../../../../../src/core/kubernetes/concealValue';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { leafPaths } from '../../../../../src/core/kubernetes/fieldBlame';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { concealValue } from '../../../../../src/core/kubernetes/secrets/concealValue';
 import { jsonText } from '../../../../../src/report/writers/dataFormats';
 import { type AnyObject, recordedWrites } from '../../../../support/recordedIncidents';
 import { cluster, pods, timeline, useQuietCluster, web } from './inventedIncident';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { presentItems } from '../../../../../src/core/base/collections';
-import type { ChangeTimeline, TimelineOptions } from '../../../../../src/core/inspection/whatChanged/changeTimeline';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
+import type { ChangeTimeline, TimelineOptions } from '../../../../../src/core/inspection/changeTimeline';
+import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
 import { causeText, effectTexts, objectProblemText, roleText } from '../../../../../src/report/whatChangedTexts';
 import { type RecordedWrite, recordedWrites, WrittenHistory } from '../../../../support/recordedIncidents';
 

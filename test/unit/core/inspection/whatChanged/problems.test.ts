@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type Timeline, whatChangedView } from '../../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
+import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
 import { causeText, objectProblemText } from '../../../../../src/report/whatChangedTexts';
 import {
   cluster,

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { differenceHistory } from '../../../../../src/core/inspection/whatChanged/differenceHistory';
-import { whatChanged } from '../../../../../src/core/inspection/whatChanged/whatChanged';
-import { openSnapshot } from '../../../../../src/core/snapshot';
+import { differenceHistory, whatChanged } from '../../../../../src/core/inspection/whatChanged';
+import { openSnapshot } from '../../../../../src/core/snapshot/openSnapshot';
 import { objectProblemText } from '../../../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../../../src/report/writers/dataFormats';
 import { withIncident } from '../../../../support/recordedIncidents';

@@ -6,7 +6,7 @@ import {
   type CompareOptions,
   type CompareProgress,
   compareKeyspaces,
-} from '../../../../../src/core/keyspace/compare/compareKeyspaces';
+} from '../../../../../src/core/keyspace/compareKeyspaces';
 import type { KeyspaceReader } from '../../../../../src/core/keyspace/keyspaceReader';
 import { type KeyChange, MemoryReader } from '../../../../support/memoryReader';
 import { seededRandom } from '../../../../support/seededRandom';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { hostNamesIn } from '../../../../../src/core/keyspace/compare/hostNames';
+import { hostNamesIn } from '../../../../../src/core/keyspace/compareKeyspaces';
 
 describe('the names of hosts in a value', () => {
   for (const [text, expected] of [

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, compareBytes, hexFromBytes, textFromBytes } from '../../../../../src/core/base/bytes';
 import { endOfKeyspace, type KeyRange, prefixRange } from '../../../../../src/core/base/keyValue';
-import { compareKeyspaces } from '../../../../../src/core/keyspace/compare/compareKeyspaces';
 import {
+  compareKeyspaces,
   mappedKey,
   mappedReader,
   mappedSpans,
   reversedMapping,
-} from '../../../../../src/core/keyspace/compare/prefixMapping';
-import { isInRange } from '../../../../../src/core/keyspace/partition';
-import { walkValues } from '../../../../../src/core/keyspace/walkValues';
+} from '../../../../../src/core/keyspace/compareKeyspaces';
+import { isInRange } from '../../../../../src/core/keyspace/keyspaceReader';
+import { walkValues } from '../../../../../src/core/keyspace/walkKeys';
 import { MemoryReader } from '../../../../support/memoryReader';
 import { seededRandom } from '../../../../support/seededRandom';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes } from '../../../../../src/core/base/bytes';
-import { isReadableAtRest } from '../../../../../src/core/kubernetes/atRest/atRestLabel';
+import { isReadableAtRest } from '../../../../../src/core/kubernetes/atRestLabel';
 import { seededRandom } from '../../../../support/seededRandom';
 
 const random = seededRandom(7);

@@ -1,13 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes, emptyBytes } from '../../../../../src/core/base/bytes';
-import {
-  type DecodedValue,
-  decodeValue,
-  decodeValueMetadata,
-  type JsonValue,
-  renderJson,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
+import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
+import { decodeValue, decodeValueMetadata } from '../../../../../src/core/kubernetes/decodeValue';
+import type { JsonValue } from '../../../../../src/core/kubernetes/json';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { base64Bytes, bytes, head, list, map, stored, string, textString } from './cborBytes';
 
 const decode = (item: Uint8Array): DecodedValue => decodeValue(emptyBytes, stored(item));

@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict';
 import { concatBytes, emptyBytes } from '../../../../../src/core/base/bytes';
-import {
-  decodeValue,
-  encodeEdit,
-  isEditError,
-  isJsonObject,
-  type JsonObject,
-  type JsonValue,
-  renderJson,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { isEditError } from '../../../../../src/core/kubernetes/editError';
+import { encodeEdit } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { base64Bytes, bytes, head, list, map, stored, string, textString } from './cborBytes';
 
 type Entry = readonly [string, Uint8Array];

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
-import { decodeValue, encodeEdit, isJsonObject, type JsonObject, renderYaml } from '../../../../../src/core/kubernetes';
-import { encodeCbor } from '../../../../../src/core/kubernetes/cbor/editCbor';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { encodeCbor } from '../../../../../src/core/kubernetes/internal/cbor/editCbor';
+import { encodeEdit } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { isJsonObject, type JsonObject } from '../../../../../src/core/kubernetes/json';
+import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { stored } from './cborBytes';
 

@@ -3,21 +3,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import {
-  decodeValue,
-  definedType,
-  encodeNew,
-  isEditError,
-  isJsonObject,
-  type JsonObject,
-  type JsonValue,
-  newObjectText,
-} from '../../../../../src/core/kubernetes';
-import { withDefaults } from '../../../../../src/core/kubernetes/create/apiDefaults';
-import { placesOf } from '../../../../../src/core/kubernetes/references/objectKinds';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { isEditError } from '../../../../../src/core/kubernetes/editError';
+import { withDefaults } from '../../../../../src/core/kubernetes/internal/create/apiDefaults';
+import { encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import { placesOf } from '../../../../../src/core/kubernetes/objectKinds';
+import { definedType, newObjectText } from '../../../../../src/core/kubernetes/proposals';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { findKind } from '../../../../../src/core/kubernetes/schema/schema';
-import { validateObject } from '../../../../../src/core/kubernetes/validation';
+import { findKind } from '../../../../../src/core/kubernetes/schema';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { repositoryRoot } from '../../../../support/repositoryRoot';
 

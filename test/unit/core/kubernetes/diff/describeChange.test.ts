@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { type DescribedChange, decodeValue, describeChange } from '../../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { type DescribedChange, describeChange } from '../../../../../src/core/kubernetes/describeChange';
 import { isJsonObject } from '../../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { storedEvents } from '../../../../support/kubernetesA';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { mergeChanges } from '../../../../../src/core/kubernetes/diff';
 import { fieldAt, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import { mergeChanges } from '../../../../../src/core/kubernetes/mergeChanges';
 
 const named = (...names: string[]) => names.map(name => ({ name }));
 /** Merges a field of the spec of a Pod. */

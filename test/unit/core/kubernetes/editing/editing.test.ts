@@ -1,20 +1,22 @@
 import assert from 'node:assert/strict';
 import { reviewWrite } from '../../../../../src/capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue, encodeNew, type JsonObject, renderJson, renderYaml } from '../../../../../src/core/kubernetes';
-import { shapeOfKind } from '../../../../../src/core/kubernetes/editing/fieldShapes';
-import { ObjectText } from '../../../../../src/core/kubernetes/editing/objectText';
-import { omissionsOf } from '../../../../../src/core/kubernetes/editing/omissions';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { isEditError } from '../../../../../src/core/kubernetes/editError';
+import { ObjectText, shapeOfKind } from '../../../../../src/core/kubernetes/fieldShapes';
+import { encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { findReferences, locateFields } from '../../../../../src/core/kubernetes/internal/references/findReferences';
+import type { JsonObject } from '../../../../../src/core/kubernetes/json';
 import {
   cursorAt,
   namedObjectsAt,
+  omissionsOf,
   proposalsAt,
+  quickFixesAt,
   shapeAtCursor,
-} from '../../../../../src/core/kubernetes/editing/proposals';
-import { quickFixesAt } from '../../../../../src/core/kubernetes/editing/quickFixes';
-import { isEditError } from '../../../../../src/core/kubernetes/encode/editError';
-import { findReferences, locateFields } from '../../../../../src/core/kubernetes/references/findReferences';
+} from '../../../../../src/core/kubernetes/proposals';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 const key = bytesFromText('/registry/pods/shop/a');

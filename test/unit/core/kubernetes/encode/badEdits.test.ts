@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
 import { hasCode } from '../../../../../src/core/base/errors';
-import {
-  decodeValue,
-  type EditProblem,
-  encodeEdit,
-  encodeNew,
-  isEditError,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { type EditProblem, isEditError } from '../../../../../src/core/kubernetes/editError';
+import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
+import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 
 const key = bytesFromText('/registry/deployments/shop/web');
 

@@ -1,16 +1,13 @@
 import assert from 'node:assert/strict';
 import { emptyBytes } from '../../../../../src/core/base/bytes';
-import {
-  type DecodedValue,
-  decodeValue,
-  encodeEdit,
-  isJsonObject,
-  type JsonObject,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
-import { writeCompactJson } from '../../../../../src/core/kubernetes/encode/jsonText';
-import { isZero } from '../../../../../src/core/kubernetes/protobuf/goTime';
-import { type FieldType, findKind, type MessageType } from '../../../../../src/core/kubernetes/schema/schema';
+import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { encodeEdit } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { writeCompactJson } from '../../../../../src/core/kubernetes/internal/encode/jsonText';
+import { isZero } from '../../../../../src/core/kubernetes/internal/protobuf/goTime';
+import { isJsonObject, type JsonObject } from '../../../../../src/core/kubernetes/json';
+import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { type FieldType, findKind, type MessageType } from '../../../../../src/core/kubernetes/schema';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { kubernetesTestData } from '../../../../support/kubernetesTestData';
 import { seededRandom } from '../../../../support/seededRandom';

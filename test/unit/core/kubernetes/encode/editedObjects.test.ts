@@ -1,16 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes, emptyBytes, indexOfBytes } from '../../../../../src/core/base/bytes';
-import {
-  decodeValue,
-  encodeEdit,
-  encodeNew,
-  type JsonObject,
-  type JsonValue,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
-import { readSpans } from '../../../../../src/core/kubernetes/encode/byteWriter';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { readSpans } from '../../../../../src/core/kubernetes/internal/encode/byteWriter';
+import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import type { JsonObject, JsonValue } from '../../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { writeYaml } from '../../../../../src/core/kubernetes/render/writeYaml';
+import { renderYaml, writeYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
 import { envelope, field, varintField } from './wireTree';

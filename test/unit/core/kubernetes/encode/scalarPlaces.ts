@@ -1,7 +1,8 @@
 /** Where an object has plain values, found along the schema, and the field numbers that lead to each on the wire. */
-import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes';
-import { fieldsByName } from '../../../../../src/core/kubernetes/encode/readObject';
-import type { FieldType, MessageType } from '../../../../../src/core/kubernetes/schema/schema';
+
+import { fieldsByName } from '../../../../../src/core/kubernetes/internal/encode/readObject';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import type { FieldType, MessageType } from '../../../../../src/core/kubernetes/schema';
 
 export interface ScalarPlace {
   readonly field: FieldType;

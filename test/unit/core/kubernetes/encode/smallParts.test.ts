@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { matchElements } from '../../../../../src/core/kubernetes/encode/matchElements';
-import { nearestName } from '../../../../../src/core/kubernetes/encode/nearestName';
-import { readPlainScalar } from '../../../../../src/core/kubernetes/encode/plainScalar';
+import { nearestName } from '../../../../../src/core/kubernetes/editError';
+import { matchElements } from '../../../../../src/core/kubernetes/internal/encode/matchElements';
+import { readPlainScalar } from '../../../../../src/core/kubernetes/internal/encode/plainScalar';
 import {
   canonicalDuration,
   canonicalMicroTime,
   canonicalTime,
-  parseDuration,
-} from '../../../../../src/core/kubernetes/encode/readTime';
+} from '../../../../../src/core/kubernetes/internal/encode/readTime';
+import { parseDuration } from '../../../../../src/core/kubernetes/notation';
 
 describe('kubernetes encode: plain scalars', () => {
   it('mean what they mean to kubectl', () => {

@@ -1,18 +1,13 @@
 import assert from 'node:assert/strict';
 import { emptyBytes, textFromBytes } from '../../../../../src/core/base/bytes';
-import {
-  type DecodedValue,
-  decodeValue,
-  encodeEdit,
-  encodeNew,
-  type JsonObject,
-  renderJson,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
-import { encodeMessage } from '../../../../../src/core/kubernetes/encode/encodeMessage';
+import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { encodeMessage } from '../../../../../src/core/kubernetes/internal/encode/encodeMessage';
+import type { JsonObject } from '../../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { writeYaml } from '../../../../../src/core/kubernetes/render/writeYaml';
-import { findKind } from '../../../../../src/core/kubernetes/schema/schema';
+import { renderJson, renderYaml, writeYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { findKind } from '../../../../../src/core/kubernetes/schema';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { kubernetesTestData } from '../../../../support/kubernetesTestData';
 

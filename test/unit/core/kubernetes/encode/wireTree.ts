@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { BinaryWriter } from '@bufbuild/protobuf/wire';
 import { bytesFromText, concatBytes } from '../../../../../src/core/base/bytes';
-import { readSpans, type WireSpan } from '../../../../../src/core/kubernetes/encode/byteWriter';
-import type { MessageType } from '../../../../../src/core/kubernetes/schema/schema';
+import { readSpans, type WireSpan } from '../../../../../src/core/kubernetes/internal/encode/byteWriter';
+import type { MessageType } from '../../../../../src/core/kubernetes/schema';
 import type { SeededRandom } from '../../../../support/seededRandom';
 
 /** A field of wire type 2. */

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeContent, describeChange } from '../../../../../src/core/kubernetes';
-import { textOfContent } from '../../../../../src/core/kubernetes/layers/valueText';
+import { describeChange } from '../../../../../src/core/kubernetes/describeChange';
+import { textOfContent } from '../../../../../src/core/kubernetes/internal/layers/valueText';
+import { renderEntry } from '../../../../../src/core/kubernetes/internal/render/renderEntry';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderEntry } from '../../../../../src/core/kubernetes/render/renderEntry';
+import { decodeContent } from '../../../../../src/core/kubernetes/unpackValue';
 
 const key = bytesFromText('/app/flags');
 const packed = (text: string) => bytesFromText(gzipSync(text).toString('base64'));

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeContent } from '../../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { decodeContentInThread, renderInThread } from '../../../../../src/core/kubernetes/thread';
+import { decodeContentInThread, renderInThread } from '../../../../../src/core/kubernetes/textThread';
+import { decodeContent } from '../../../../../src/core/kubernetes/unpackValue';
 
 const key = bytesFromText('/app/large');
 

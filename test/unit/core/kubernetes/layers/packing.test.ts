@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { type LayerKind, LayerTooLargeError } from '../../../../../src/core/kubernetes/layers/layer';
-import { snappy, snappyFrames } from '../../../../../src/core/kubernetes/layers/snappy';
-import { packLike, unpackValue } from '../../../../../src/core/kubernetes/layers/unpackValue';
-import { packWithPackage, unpackFrame, zstandard } from '../../../../../src/core/kubernetes/layers/zstandard';
+import type { LayerKind } from '../../../../../src/core/kubernetes/decodedValue';
+import { LayerTooLargeError } from '../../../../../src/core/kubernetes/internal/layers/layer';
+import { snappy, snappyFrames } from '../../../../../src/core/kubernetes/internal/layers/snappy';
+import { packWithPackage, unpackFrame, zstandard } from '../../../../../src/core/kubernetes/internal/layers/zstandard';
+import { packLike, unpackValue } from '../../../../../src/core/kubernetes/unpackValue';
 import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
 
 const values = 10_000;

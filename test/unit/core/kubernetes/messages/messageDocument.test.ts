@@ -6,21 +6,22 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText, emptyBytes } from '../../../../../src/core/base/bytes';
 import { hasCode } from '../../../../../src/core/base/errors';
-import { describeChange, isEditError } from '../../../../../src/core/kubernetes';
+import { describeChange } from '../../../../../src/core/kubernetes/describeChange';
+import { isEditError } from '../../../../../src/core/kubernetes/editError';
+import { readSchemaFile } from '../../../../../src/core/kubernetes/internal/messages/readSchemaFile';
 import {
   encodeMessageText,
   hasShortText,
   readableChange,
   textOfMessage,
-} from '../../../../../src/core/kubernetes/messages/messageDocument';
-import { type MessageType, matchesPrefix } from '../../../../../src/core/kubernetes/messages/messageType';
-import { readSchemaFile } from '../../../../../src/core/kubernetes/messages/readSchemaFile';
+} from '../../../../../src/core/kubernetes/messageDocument';
+import { type MessageType, matchesPrefix } from '../../../../../src/core/kubernetes/messageType';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import {
   encodeMessageTextInThread,
   readSchemaFileInThread,
   textOfMessageInThread,
-} from '../../../../../src/core/kubernetes/thread';
+} from '../../../../../src/core/kubernetes/textThread';
 import { repositoryRoot } from '../../../../support/repositoryRoot';
 import { seededRandom } from '../../../../support/seededRandom';
 

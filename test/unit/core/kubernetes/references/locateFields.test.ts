@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
-import { decodeValue, renderJson, renderYaml } from '../../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { locateFields } from '../../../../../src/core/kubernetes/internal/references/findReferences';
 import {
-  locateFields,
   maxLocated,
   placeAt,
+  type Reference,
   referencesAt,
-} from '../../../../../src/core/kubernetes/references/findReferences';
-import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references/referencesOf';
+  referencesOf,
+} from '../../../../../src/core/kubernetes/references';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 const pod = `apiVersion: v1

@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue, describeRegistryKey, isJsonObject, knownKinds } from '../../../../../src/core/kubernetes';
-import {
-  isKnownKind,
-  kindOfResource,
-  placesOf,
-  pluralOf,
-} from '../../../../../src/core/kubernetes/references/objectKinds';
-import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { isJsonObject } from '../../../../../src/core/kubernetes/json';
+import { isKnownKind, kindOfResource, placesOf, pluralOf } from '../../../../../src/core/kubernetes/objectKinds';
+import { describeRegistryKey, registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
+import { knownKinds } from '../../../../../src/core/kubernetes/schema';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 /**

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeValue, type JsonValue } from '../../../../../src/core/kubernetes';
-import { pathText } from '../../../../../src/core/kubernetes/problem';
-import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references/referencesOf';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import type { JsonValue } from '../../../../../src/core/kubernetes/json';
+import { pathText } from '../../../../../src/core/kubernetes/json';
+import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../../../support/kubernetesA';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guessLanguage } from '../../../../../src/core/kubernetes/text/guessLanguage';
+import { guessLanguage } from '../../../../../src/core/kubernetes/notation';
 
 describe('guessLanguage', () => {
   it('recognizes configuration by its text', () => {

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
-import { decodeValue, isJsonObject, type JsonValue, renderJson, renderYaml } from '../../../../../src/core/kubernetes';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
 import {
   findEntry,
   maxEntries,
   type OutlineEntry,
   outlineOfText,
-} from '../../../../../src/core/kubernetes/text/outlineOfText';
+} from '../../../../../src/core/kubernetes/fieldShapes';
+import { isJsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 /** Names, nested as in the outline. */

@@ -1,21 +1,17 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import {
-  decodeValue,
-  encodeEdit,
-  encodeNew,
-  isEditError,
-  renderJson,
-  renderYaml,
-} from '../../../../../src/core/kubernetes';
-import { findReferences } from '../../../../../src/core/kubernetes/references/findReferences';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { isEditError } from '../../../../../src/core/kubernetes/editError';
+import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { findReferences } from '../../../../../src/core/kubernetes/internal/references/findReferences';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import {
   encodeEditInThread,
   encodeNewInThread,
   findReferencesInThread,
   renderInThread,
-} from '../../../../../src/core/kubernetes/thread';
+} from '../../../../../src/core/kubernetes/textThread';
 
 const key = bytesFromText('/registry/pods/shop/web');
 const labels = Array.from({ length: 5000 }, (_, index) => `    label-${index}: "${index}"\n`).join('');

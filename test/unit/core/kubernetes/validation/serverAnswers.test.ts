@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { decodeValue, isJsonObject, type JsonObject } from '../../../../../src/core/kubernetes';
-import { objectAt } from '../../../../../src/core/kubernetes/json';
-import { type Refusal, validateObject } from '../../../../../src/core/kubernetes/validation';
+import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
+import { isJsonObject, type JsonObject, objectAt } from '../../../../../src/core/kubernetes/json';
+import type { Refusal } from '../../../../../src/core/kubernetes/refusal';
 import { refusalText } from '../../../../../src/report/refusalText';
 import { storedKeys } from '../../../../support/kubernetesA';
 import {

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { type JsonObject, type JsonValue, knownKinds } from '../../../../../src/core/kubernetes';
-import { fieldsByName } from '../../../../../src/core/kubernetes/encode/readObject';
-import { pathText } from '../../../../../src/core/kubernetes/problem';
-import { findKind, findMessage, type MessageType } from '../../../../../src/core/kubernetes/schema/schema';
-import { validateInThread } from '../../../../../src/core/kubernetes/thread';
-import { fieldFacts, type Validation, validateObject } from '../../../../../src/core/kubernetes/validation';
-import { ruleTables, tableName } from '../../../../../src/core/kubernetes/validation/messageRules';
+import { fieldsByName } from '../../../../../src/core/kubernetes/internal/encode/readObject';
+import { fieldFacts, ruleTables, tableName } from '../../../../../src/core/kubernetes/internal/validation/messageRules';
+import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
+import type { JsonObject, JsonValue } from '../../../../../src/core/kubernetes/json';
+import { pathText } from '../../../../../src/core/kubernetes/json';
+import type { Validation } from '../../../../../src/core/kubernetes/refusal';
+import { findKind, findMessage, knownKinds, type MessageType } from '../../../../../src/core/kubernetes/schema';
+import { validateInThread } from '../../../../../src/core/kubernetes/textThread';
 import { answeredObjects, edited } from '../../../../support/serverAnswers';
 
 const noLimit = 3_600_000;

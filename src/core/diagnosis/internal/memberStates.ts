@@ -1,0 +1,101 @@
+/** Turns answers, nodes and causes into the state of each member. */
+
+import { decideMemberState, type MemberObservation, type MemberState } from '../../health/memberState';
+import {
+  type Cluster,
+  findDifferentData,
+  findListing,
+  findMemberList,
+  isFounder,
+  isRelated,
+  isReset,
+  isUnresponsive,
+} from '../clusterPicture';
+import { type CauseId, type Finding, hasObstacle, lossesOfData } from '../finding';
+import type { Member } from '../knownMember';
+
+/**
+ * Returns the state of each member that is listed, has answered, or whose node was probed. Without a member list, the
+ * logs say who the members are.
+ */
+export function decideStates(cluster: Cluster, causes: readonly Finding[]): ReadonlyMap<Member, MemberState> {
+  const different = findDifferentData(cluster);
+  const hasList = findMemberList(cluster) !== undefined;
+  const isMember = (member: Member) => {
+    if (member.node || member.answer) {
+      return true;
+    }
+    return hasList ? findListing(cluster, member) !== 'unlisted' : (cluster.voters?.includes(member) ?? true);
+  };
+  const observe = (member: Member): MemberObservation => ({
+    listing: classifyListing(cluster, causes, member),
+    hasStarted: member.listed?.name !== '',
+    answer: classifyAnswer(cluster, member),
+    data: findFaultInData(cluster, causes, member) ?? different.get(member),
+    node: classifyNode(cluster, member),
+  });
+  return new Map(cluster.members.filter(isMember).map(member => [member, decideMemberState(observe(member))]));
+}
+
+function hasCause(causes: readonly Finding[], member: Member, ids: readonly CauseId[]): boolean {
+  return causes.some(({ id, members }) => ids.includes(id) && members.includes(member));
+}
+
+function classifyListing(cluster: Cluster, causes: readonly Finding[], member: Member): MemberObservation['listing'] {
+  const listing = findListing(cluster, member);
+  const wasRemoved = hasCause(causes, member, ['member-removed']);
+  if (listing === 'unlisted') {
+    return wasRemoved || isRelated(cluster, member) ? 'unlisted' : 'stranger';
+  }
+  // Without a current member list, only its own log shows that a member was removed.
+  return wasRemoved && !findMemberList(cluster) ? 'unlisted' : listing;
+}
+
+function classifyAnswer({ runStates, main }: Cluster, member: Member): MemberObservation['answer'] {
+  const { answer, refusal } = member;
+  if (answer) {
+    return answer.hasLeader ? 'serves' : 'noQuorum';
+  }
+  if (refusal?.isDefragmenting) {
+    return 'defragments';
+  }
+  const runState = runStates.get(member);
+  if (runState === 'down' || isUnresponsive(member)) {
+    return 'none';
+  }
+  // Logs stand in for an answer only if nobody was asked.
+  if (main || refusal || member.node) {
+    return 'notAsked';
+  }
+  if (runState === 'serving') {
+    return 'serves';
+  }
+  return runState === 'leaderless' ? 'noQuorum' : 'notAsked';
+}
+
+function findFaultInData(cluster: Cluster, causes: readonly Finding[], member: Member): MemberObservation['data'] {
+  const { answer, node } = member;
+  if (isFounder(cluster, member)) {
+    return 'emptyCluster';
+  }
+  if (hasCause(causes, member, ['restored-alone']) || (answer && hasCause(causes, member, ['cluster-id-mismatch']))) {
+    return 'history';
+  }
+  if (answer) {
+    return undefined;
+  }
+  // With the initial check that kubeadm turns on, a member whose hash differs exits at its start.
+  if (hasCause(causes, member, ['data-inconsistent'])) {
+    return 'hash';
+  }
+  // An etcd that waits to join has only an empty database. With wrong settings, the data can be elsewhere.
+  const lacksLog = node?.isComplete && node.flags.has('data-dir') && !node.flags.has('wal-dir') && !node.hasData;
+  return hasCause(causes, member, lossesOfData) || (lacksLog && !hasObstacle(causes, member)) ? 'unusable' : undefined;
+}
+
+function classifyNode(cluster: Cluster, member: Member): MemberObservation['node'] {
+  if (isReset(cluster, member)) {
+    return 'reset';
+  }
+  return member.node?.isRunning === false ? 'stopped' : undefined;
+}

@@ -1,0 +1,46 @@
+/** What follows from the release of a member, together with its ending or its data. */
+
+import { type Advisory, advisories, isAffected, parseRelease } from '../../../health/checkFindings';
+import { isOlderRelease } from '../../../snapshot/snapshotDescription';
+import { type Evidence, factIn } from '../../evidence';
+import { findVersion, isExplained, likely, type Rule } from '../../finding';
+import type { Member } from '../../knownMember';
+import { endOf, lastOf, signalsOf } from '../../memberRun';
+
+/** Returns the defect with which a release is known to end like this. If the release is unknown, any one counts. */
+export function findDefect(version: string | undefined, { text }: Evidence): Advisory | undefined {
+  const release = parseRelease(version ?? '');
+  return advisories.find(each => each.ending?.pattern.test(text) && (!release || isAffected(release, each)));
+}
+
+/** Returns the minor release that has written the data of a member, and what shows that. */
+function findDataRelease({ runs, files }: Member): { readonly release: string; readonly line: Evidence } | undefined {
+  const directory = files.find(each => each.directory?.release)?.directory;
+  if (directory?.release) {
+    return { release: directory.release, line: factIn(directory.name) };
+  }
+  const [logged] = signalsOf(runs.at(-1), 'storedVersion');
+  return logged?.detail ? { release: logged.detail, line: logged.last } : undefined;
+}
+
+/** An older release refuses newer data in many ways, and not all of them say so. */
+export const olderThanData: Rule = ({ members, runStates }, earlier) =>
+  members.flatMap(member => {
+    const run = member.runs.at(-1);
+    const minor = /^\d+\.\d+/.exec(findVersion(member) ?? '')?.[0];
+    const data = findDataRelease(member);
+    const hasFailed = run ? runStates.get(member) === 'down' && !lastOf(run, 'ready') : !member.answer;
+    const saysSo = signalsOf(run, 'fault').some(({ reason }) => reason !== 'unknown-error');
+    if (
+      !minor ||
+      !data ||
+      !isOlderRelease(minor, data.release) ||
+      !hasFailed ||
+      saysSo ||
+      isExplained(earlier, member)
+    ) {
+      return [];
+    }
+    const lines = [endOf(run), lastOf(run, 'starting'), data.line];
+    return likely('data-of-newer-release', [member], lines, { subject: data.release });
+  });

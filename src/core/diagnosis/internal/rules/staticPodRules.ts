@@ -1,0 +1,86 @@
+/** Settings of the static Pods that do not fit together, and what the runtime knows about the process. */
+
+import { presentItems } from '../../../base/collections';
+import { addressOf } from '../../../nodes/nodeProfile';
+import { type Evidence, factIn } from '../../evidence';
+import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
+import { factOnNode, maxPause } from '../../knownMember';
+import { findMount, isLiteral, listProbePorts } from '../../memberFiles';
+import { listManifests } from './nodeRules';
+
+export const podMismatch: Rule = ({ members }, earlier) =>
+  members.flatMap(member => {
+    const [{ name, manifest, settings } = {}] = listManifests(member);
+    if (!name || !manifest?.pod || isExplained(earlier, member)) {
+      return [];
+    }
+    const flags = settings?.settings ?? [];
+    const directory = flags.findLast(flag => flag.name === 'data-dir' && isLiteral(flag.value));
+    const mount = directory && findMount(manifest, directory.value);
+    const listeners = flags.filter(flag => /^listen-(?:client|metrics)/.test(flag.name));
+    const isListening = (port: number) =>
+      listeners.some(({ value }) => !isLiteral(value) || `${value},`.includes(`:${port},`));
+    const port = listProbePorts(manifest).find(each => listeners.length > 0 && !isListening(each));
+    return presentItems([
+      directory &&
+        !mount &&
+        certain('data-dir-not-mounted', [member], [directory.evidence], { subject: directory.value }),
+      mount?.isReadOnly && certain('data-dir-read-only', [member], [factIn(name, `${mount.folder} readOnly: true`)]),
+      port
+        ? certain(
+            'probe-port-differs',
+            [member],
+            listeners.map(({ evidence }) => evidence),
+            { subject: String(port) },
+          )
+        : undefined,
+    ]);
+  });
+
+export const apiServerMismatch: Rule = ({ members, reports, pastReports }, earlier) =>
+  members.flatMap(member => {
+    const { node, answer } = member;
+    // Only a member that answers proves that the fault is on the other side.
+    if (!node?.apiServer || !answer || isExplained(earlier, member)) {
+      return [];
+    }
+    const { path, endpoints, authority } = node.apiServer;
+    const blame = (flag: string, value: string, logged?: Evidence) => [
+      (logged ? likely : certain)(
+        'api-server-setting',
+        [member],
+        [factOnNode(member, path, `--${flag}=${value}`), logged],
+        { subject: flag },
+      ),
+    ];
+    const own = [
+      node.endpoint,
+      ...(node.flags.get('listen-client-urls')?.split(',') ?? []),
+      ...answer.members.map(({ clientUrl }) => clientUrl),
+    ];
+    if (endpoints.some(url => own.includes(url.replace('//localhost:', '//127.0.0.1:')))) {
+      return authority?.hasSigned === false ? blame('etcd-cafile', authority.path) : [];
+    }
+    // Any other address can be a name or a proxy of a member, unless the API server fails at it.
+    const failure = [...reports, ...pastReports].find(
+      ({ kind, detail, last }) =>
+        kind === 'clientFailed' &&
+        last.file.startsWith(node.folder) &&
+        endpoints.some(url => addressOf(url) === detail),
+    );
+    return failure && node.probedAt - failure.last.time < maxPause
+      ? blame('etcd-servers', endpoints.join(), failure.last)
+      : [];
+  });
+
+export const processState: Rule = ({ members }) =>
+  members.flatMap((member): readonly Finding[] => {
+    const { isSuspended, lastExit, launcher, probedAt = 0 } = member.answer ? {} : (member.node ?? {});
+    if (isSuspended) {
+      return [certain('process-suspended', [member], [factOnNode(member, '/proc', 'State: T (stopped)')])];
+    }
+    const since = Math.max(launcher?.changedAt ?? 0, probedAt - maxPause);
+    return lastExit?.reason === 'OOMKilled' && lastExit.time > since
+      ? [certain('killed', [member], [factOnNode(member, '', 'crictl inspect: OOMKilled')], { subject: 'memory' })]
+      : [];
+  });

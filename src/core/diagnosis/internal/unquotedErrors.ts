@@ -1,0 +1,50 @@
+/** The errors and the last lines that an answer would lack, because no rule has used them. */
+
+import { type Cluster, currentRun } from '../clusterPicture';
+import type { Evidence } from '../evidence';
+import type { Run } from '../memberRun';
+import { generalize, type LoggedError } from './logs/loggedErrors';
+
+/** Returns the last line of a process, whatever it says. */
+export function findLastLine({ files }: Cluster, run: Run | undefined): Evidence | undefined {
+  const { errors = [] } = files.find(({ runs, name }) => name === run?.file && runs.length > 0) ?? {};
+  return errors.findLast(({ kind, origin }) => kind === 'last' && origin === run?.origin)?.line;
+}
+
+/**
+ * Returns each distinct error once: first the last lines of the members that do not run, then the newest.
+ * @param quoted The lines that the answer already has, as they are shown.
+ */
+export function listUnquotedErrors(cluster: Cluster, quoted: readonly Evidence[]): readonly LoggedError[] {
+  const hasOwnLog = cluster.members.some(({ runs }) => runs.length > 0);
+  const logged = cluster.files.flatMap(({ errors = [] }) => errors.toReversed());
+  const lastLines = logged.filter(error => error.kind === 'last' && isOfStoppedMember(cluster, error));
+  const errors = logged
+    .filter(({ kind }) => kind === 'error' || (kind === 'stray' && !hasOwnLog))
+    .sort((a, b) => Number(a.kind === 'stray') - Number(b.kind === 'stray') || b.line.time - a.line.time);
+
+  const shown = quoted.map(({ text }) => generalize(text));
+  const isSameLine = ({ file, line }: Evidence, other: Evidence) => other.file === file && other.line === line;
+  const distinct = new Map<string, LoggedError>();
+  for (const last of lastLines) {
+    const error = errors.find(({ line }) => isSameLine(line, last.line));
+    if (error || !quoted.some(line => isSameLine(line, last.line))) {
+      distinct.set((error ?? last).gist, { ...(error ?? last), count: 0 });
+    }
+  }
+  for (const error of errors) {
+    const known = distinct.get(error.gist) ?? { ...error, count: 0 };
+    distinct.set(error.gist, { ...known, count: known.count + error.count });
+  }
+  return [...distinct.values()].filter(({ gist }) => !shown.some(text => text.includes(gist)));
+}
+
+function isOfStoppedMember({ members, runStates }: Cluster, { line, origin }: LoggedError): boolean {
+  const isOwnRun = (run: Run | undefined) => run?.file === line.file && run.origin === origin;
+  const member = members.find(({ runs }) => runs.some(isOwnRun));
+  if (!member) {
+    return members.every(({ runs }) => runs.length === 0);
+  }
+  const state = runStates.get(member);
+  return (state === 'down' || state === 'starting') && isOwnRun(currentRun(member));
+}

@@ -1,0 +1,576 @@
+/** Follows which keys the API servers write with, during a key rollout. */
+
+import { bytesFromText, latin1FromBytes, startsWithBytes } from '../base/bytes';
+import { getOrCreate, presentItems } from '../base/collections';
+import { pause } from '../base/concurrency';
+import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
+import { type KeyValue, prefixRange } from '../base/keyValue';
+import type { WatchEvent, WatchOptions, WatchUpdate } from '../etcd/watchKeys';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { walkValues } from '../keyspace/walkKeys';
+import { isEncryptedAtRest, isReadableAtRest } from '../kubernetes/atRestLabel';
+import type { Registries } from '../kubernetes/registryPath';
+import { type Candidate, candidatesFor, keysOfResource, provenPlaintext, type ResourceKeys } from './atRestCiphers';
+import { type AtRestProvider, findResources, others } from './auditReport';
+import { configurationText, withFirstKey } from './configurationText';
+import {
+  allKeyNames,
+  type ConfigurationEntry,
+  describeAnyKey,
+  type EncryptionConfiguration,
+  type EncryptionProvider,
+  groupResourceFrom,
+  groupResourceText,
+  hasKey,
+  isLocalProvider,
+  providersOf,
+  type ResourceKey,
+} from './encryptionConfiguration';
+import { readEnvelope } from './parseAtRest';
+
+/**
+ * Returns the prefixes of all resources that a configuration names, also of those that have no objects yet. No prefix
+ * begins with another one.
+ * @param candidates The prefixes below which there can be API servers. Those that have objects are returned.
+ * @throws Any error of the reader.
+ */
+export async function configuredPrefixes(
+  reader: KeyspaceReader,
+  configuration: EncryptionConfiguration,
+  candidates: Registries,
+): Promise<{ readonly prefixes: readonly Uint8Array[]; readonly registries: Registries }> {
+  const { resources, registries: used, isComplete } = await findResources(reader, candidates);
+  const found = used.found.length > 0 ? used.found : candidates.found.slice(0, 1);
+  const registries = { ...candidates, found };
+  const names = configuration.entries.flatMap(entry => entry.resources.map(groupResourceFrom));
+  if (!isComplete || names.some(({ resource }) => resource === '*')) {
+    return { prefixes: found.map(registry => bytesFromText(`${registry}/`)), registries };
+  }
+  // Keys contain the groups of custom resources, but not those of Kubernetes itself.
+  const directories = names.flatMap(({ resource, group }) =>
+    presentItems([resource, group !== '' && `${group}/${resource}`]),
+  );
+  const prefixes = [
+    ...resources
+      .filter(({ name }) => providersOf(configuration, groupResourceFrom(name)) !== undefined)
+      .map(({ prefix }) => prefix),
+    ...found.flatMap(registry => directories.map(directory => bytesFromText(`${registry}/${directory}/`))),
+  ];
+  const isInside = (prefix: Uint8Array, index: number) =>
+    prefixes.some(
+      (other, at) => at !== index && startsWithBytes(prefix, other) && (prefix.length > other.length || at < index),
+    );
+  return { prefixes: prefixes.filter((prefix, index) => !isInside(prefix, index)), registries };
+}
+
+/** How many objects of a resource are stored with one provider and key. */
+export interface KeyUse {
+  /** As kubectl prints it: `secrets`, `widgets.lab.example.com`. */
+  readonly resource: string;
+  readonly provider: AtRestProvider;
+  readonly version?: string;
+  readonly keyName?: string;
+  /** Only for KMS v2. */
+  readonly keyId?: string;
+  readonly count: number;
+  /** True if the configuration has the new key for the resource. */
+  readonly isRotated: boolean;
+  /** True if the objects are encrypted with the new key. */
+  readonly isNew: boolean;
+  /** True if an API server with the configuration writes objects like this. */
+  readonly isFirst: boolean;
+  /** The revision of the object that was written last. */
+  readonly newestRevision: bigint;
+  /**
+   * False if an API server with the configuration cannot read the objects: no key decrypts them, or there is no
+   * `identity` for plaintext. Of values that a plugin has encrypted, only the name is compared.
+   */
+  readonly isReadable: boolean;
+}
+
+/** A Secret that was created through one API server, to see with which key that server encrypts. */
+export interface ServerCheck {
+  /** What its name has after {@link TallyOptions.checkSecretName}. */
+  readonly server: string;
+  /** True if it was written with the new key. */
+  readonly isNew: boolean;
+  readonly revision: bigint;
+}
+
+/** A write that did not use the new key. Which API server it came from is unknown. */
+export interface EarlierWrite extends Pick<KeyUse, 'resource' | 'provider' | 'version' | 'keyName'> {
+  readonly key: Uint8Array;
+  readonly revision: bigint;
+}
+
+export interface TallyOptions {
+  readonly configuration: EncryptionConfiguration;
+  /** The names of the new key, see `namesOfKey`. */
+  readonly newKeys: readonly string[];
+  /** The prefixes below which API servers store their objects; by default the usual ones. */
+  readonly registries?: readonly string[];
+  /**
+   * The IDs of the keys with which KMS v2 plugins currently encrypt, by plugin name. By default, the newest value shows
+   * it.
+   */
+  readonly keyIds?: ReadonlyMap<string, string>;
+  /** The beginning of the names of Secrets that check API servers, see {@link ServerCheck}. */
+  readonly checkSecretName?: string;
+}
+
+const maxUses = 2000;
+/** The maximum number of keys that are remembered because they still have to be written again. */
+const maxLeft = 1000;
+const maxServers = 100;
+
+type Written = Pick<KeyValue, 'key' | 'modRevision'>;
+type Names = Omit<KeyUse, 'count' | 'newestRevision'>;
+
+interface Counted extends Names {
+  count: number;
+  newestRevision: bigint;
+}
+
+/** Counts objects by the key with which they are stored. Objects that the configuration does not cover are omitted. */
+class KeyUseTally {
+  private readonly uses = new Map<string, Counted>();
+  /** The keys of objects that are not stored with the new key, by their bytes as text. */
+  private readonly left = new Map<string, Uint8Array>();
+  private readonly checks = new Map<string, ServerCheck>();
+  private readonly keyNames: readonly Uint8Array[];
+  /** The last write that was added by {@link write} and did not use the new key. */
+  earlierWrite: EarlierWrite | undefined;
+  /** The last revision at which a value was replaced or deleted that had a different key than its successor. */
+  replacedAt = 0n;
+
+  constructor(private readonly options: TallyOptions) {
+    this.keyNames = allKeyNames(options.configuration).map(bytesFromText);
+  }
+
+  /** The first keys, in their order, of objects that have to be written again. */
+  leftKeys(count: number): readonly Uint8Array[] {
+    return [...this.left]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .slice(0, count)
+      .map(([, key]) => key);
+  }
+
+  serverChecks(): readonly ServerCheck[] {
+    return [...this.checks.values()];
+  }
+
+  /** Counts an object that exists. */
+  add(keyValue: KeyValue): void {
+    const described = describeAnyKey(keyValue.key, this.options.registries);
+    const use = described && this.useOf(keyValue.key, keyValue.value, described);
+    if (use) {
+      this.count(use, keyValue);
+    }
+  }
+
+  /** Replaces an object, or adds or removes one. The event must have the previous value, if there was one. */
+  write({ key, value, modRevision, previous }: WatchEvent): void {
+    const described = describeAnyKey(key, this.options.registries);
+    if (!described) {
+      return;
+    }
+    const before = previous && this.useOf(key, previous.value, described);
+    const after = value && this.useOf(key, value, described);
+    if (before) {
+      before.count--;
+      this.left.delete(latin1FromBytes(key));
+      this.replacedAt = before === after ? this.replacedAt : modRevision;
+    }
+    if (after) {
+      this.count(after, { key, modRevision });
+      this.note(after, { key, modRevision }, described);
+    }
+  }
+
+  report(): readonly KeyUse[] {
+    const uses = [...this.uses.values()];
+    return uses
+      .filter(({ count }) => count > 0)
+      .map(({ isNew, ...use }) => ({
+        ...use,
+        isNew: isNew && (use.keyId === undefined || use.keyId === this.currentKeyId(uses, use.keyName)),
+      }));
+  }
+
+  private count(use: Counted, { key, modRevision }: Written): void {
+    use.count++;
+    use.newestRevision = modRevision > use.newestRevision ? modRevision : use.newestRevision;
+    if (use.isRotated && !use.isNew && this.left.size < maxLeft) {
+      // The page that it came from can be dropped.
+      this.left.set(latin1FromBytes(key), new Uint8Array(key));
+    }
+  }
+
+  private note(use: Counted, { key, modRevision }: Written, { name = '' }: ResourceKey): void {
+    const { resource, provider, version, keyName, isNew, isRotated } = use;
+    const { checkSecretName } = this.options;
+    if (resource === 'secrets' && checkSecretName && name.startsWith(checkSecretName)) {
+      const server = name.slice(checkSecretName.length);
+      if (this.checks.size < maxServers || this.checks.has(server)) {
+        this.checks.set(server, { server, isNew, revision: modRevision });
+      }
+    } else if (isRotated && !isNew) {
+      this.earlierWrite = {
+        resource,
+        provider,
+        ...(version && { version }),
+        ...(keyName && { keyName }),
+        key,
+        revision: modRevision,
+      };
+    }
+  }
+
+  private useOf(key: Uint8Array, value: Uint8Array, described: ResourceKey): Counted | undefined {
+    const keys = keysOfResource(this.options.configuration, described);
+    if (!keys.isCovered) {
+      return undefined;
+    }
+    const names = { resource: groupResourceText(described), ...this.namesOf(key, value, keys) };
+    const { resource, provider, version, keyName, keyId, isReadable, isNew } = names;
+    const id = [resource, provider, version, keyName, keyId, isReadable, isNew].join(' ');
+    const known = this.uses.get(id);
+    if (known) {
+      return known;
+    }
+    if (this.uses.size >= maxUses) {
+      // Anyone who writes values can choose the names in them.
+      const { isRotated, isFirst } = names;
+      const shared = { resource: others, provider: others, isReadable, isNew, isRotated, isFirst };
+      return this.keep(Object.values(shared).join(' '), shared);
+    }
+    return this.keep(id, names);
+  }
+
+  private keep(id: string, names: Names): Counted {
+    return getOrCreate(this.uses, id, () => ({ ...names, count: 0, newestRevision: 0n }));
+  }
+
+  private namesOf(
+    key: Uint8Array,
+    value: Uint8Array,
+    { candidates, hasIdentity, writesPlain }: ResourceKeys,
+  ): Omit<Names, 'resource'> {
+    const { newKeys } = this.options;
+    const isRotated = candidates.some(({ name }) => newKeys.includes(name));
+    const envelope = isReadableAtRest(value) ? undefined : readEnvelope(value, this.keyNames);
+    if (!envelope) {
+      // A label in front of readable data makes the API server fail.
+      const isReadable = hasIdentity && !isEncryptedAtRest(value);
+      return { provider: 'plaintext', isReadable, isRotated, isNew: false, isFirst: writesPlain };
+    }
+    const { provider, version, keyName } = envelope.names;
+    const keyId = envelope.body.encryptedObject?.keyId;
+    // Names prove nothing: a different key can have the same one, and `team` is the beginning of `team:a`.
+    const opener = candidatesFor(candidates, value).find(candidate => opens(candidate, key, value));
+    return {
+      provider,
+      version,
+      keyName,
+      ...(keyId !== undefined && { keyId }),
+      isReadable: opener !== undefined && envelope.body.problem === undefined,
+      isRotated,
+      isNew: opener !== undefined && newKeys.includes(opener.name),
+      isFirst: opener?.isFirst === true,
+    };
+  }
+
+  /** Returns the ID of the key with which a plugin encrypts now. */
+  private currentKeyId(uses: readonly Counted[], plugin: string | undefined): string | undefined {
+    const reported = plugin === undefined ? undefined : this.options.keyIds?.get(plugin);
+    const own = uses.filter(({ keyName, keyId }) => keyName === plugin && keyId !== undefined);
+    return reported ?? own.toSorted((a, b) => (a.newestRevision < b.newestRevision ? 1 : -1))[0]?.keyId;
+  }
+}
+
+function opens(candidate: Candidate, key: Uint8Array, value: Uint8Array): boolean {
+  return candidate.kind === 'kms' || provenPlaintext(candidate, key, value) !== undefined;
+}
+
+// * Follows a rollout of an EncryptionConfiguration: counts all objects by the key with which they are stored, and keeps
+// the counts current through a watch, which takes the previous value of each write into account. Memory does not depend
+// on the number of objects.
+
+export interface KeyUseReport {
+  /**
+   * `counting`: only some objects were counted. `interrupted`: a watch is reconnecting, and the counts are those of the
+   * revision.
+   */
+  readonly state: 'counting' | 'live' | 'interrupted';
+  /** The revision of the last change that is included. */
+  readonly revision: bigint;
+  /** How many objects were read, and how many there are. */
+  readonly progress: { readonly done: number; readonly total: number };
+  readonly uses: readonly KeyUse[];
+  /** The first objects that are not stored with the new key. */
+  readonly left: readonly Uint8Array[];
+  /**
+   * The revision since which no object needs an earlier key, or plaintext. A compaction at this revision removes all
+   * values that do. Absent while there are such objects.
+   */
+  readonly cleanSince?: bigint;
+  /** The last write since the beginning that did not use the new key. */
+  readonly earlierWrite?: EarlierWrite;
+  readonly servers: readonly ServerCheck[];
+}
+
+export interface FollowOptions extends TallyOptions {
+  readonly prefixes: readonly Uint8Array[];
+  /** See {@link KeyUseReport.cleanSince}, from a run that has just ended. */
+  readonly cleanSince?: bigint | undefined;
+  readonly signal: AbortSignal;
+  /** Called after each page, and after each group of writes. */
+  readonly onChange: (report: () => KeyUseReport) => void;
+}
+
+export interface KeyUseSource extends KeyspaceReader {
+  watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]>;
+}
+
+const maxExamples = 20;
+/** In milliseconds, for a server that keeps omitting the previous values. */
+const timeBetweenCounts = 2000;
+/** How often to begin again because the revision was compacted while the objects were read. */
+const maxCounts = 5;
+
+/**
+ * Resolves when the signal fires.
+ * @throws EtcdscopeError whatever reading or watching throws; `revision.compacted` if the objects cannot be read as
+ * quickly as the cluster is compacted.
+ */
+export async function followKeyUse(source: KeyUseSource, options: FollowOptions): Promise<void> {
+  for (let isFirst = true; !options.signal.aborted; isFirst = false) {
+    const following = await countedFrom(source, isFirst ? options : { ...options, cleanSince: undefined });
+    await following?.follow(source);
+    await pause(timeBetweenCounts, options.signal);
+  }
+}
+
+/**
+ * Counts the objects that a configuration covers once, by the key with which they are stored.
+ * @throws EtcdscopeError any error of the reader; `cancelled`.
+ */
+export async function countKeyUse(
+  reader: KeyspaceReader,
+  options: TallyOptions & Pick<FollowOptions, 'prefixes' | 'signal'>,
+): Promise<readonly KeyUse[]> {
+  const tally = new KeyUseTally(options);
+  for await (const { keyValues } of walkValues(reader, options.prefixes, {
+    signal: options.signal,
+    sharesMemory: true,
+  })) {
+    for (const keyValue of keyValues) {
+      tally.add(keyValue);
+    }
+  }
+  return tally.report();
+}
+
+/** Returns how the object is stored that was written last: this is how API servers write now. */
+export function newestUse(uses: readonly KeyUse[]): KeyUse | undefined {
+  return uses.toSorted((a, b) => (a.newestRevision < b.newestRevision ? 1 : -1))[0];
+}
+
+async function countedFrom(source: KeyUseSource, options: FollowOptions): Promise<Following | undefined> {
+  for (let attempt = 1; !options.signal.aborted; attempt++) {
+    const following = new Following(options);
+    try {
+      if (await following.count(source)) {
+        return following;
+      }
+    } catch (error) {
+      throwUnless(error, 'cancelled');
+      return undefined;
+    }
+    if (attempt === maxCounts) {
+      throw new EtcdscopeError('revision.compacted');
+    }
+  }
+  return undefined;
+}
+
+class Following {
+  private readonly tally: KeyUseTally;
+  private readonly interrupted = new Set<number>();
+  private revision = 0n;
+  private countedAt = 0n;
+  private progress = { done: 0, total: 0 };
+  private isCounted = false;
+
+  constructor(private readonly options: FollowOptions) {
+    this.tally = new KeyUseTally(options);
+  }
+
+  /** Counts the objects at one revision. Returns false if it was compacted before all were read. */
+  async count(source: KeyspaceReader): Promise<boolean> {
+    const { prefixes, signal } = this.options;
+    for await (const page of walkValues(source, prefixes, { signal, sharesMemory: true })) {
+      if (page.moves > 0) {
+        return false;
+      }
+      for (const keyValue of page.keyValues) {
+        this.tally.add(keyValue);
+      }
+      this.revision = page.revision;
+      this.progress = { done: page.walked, total: page.total };
+      this.changed();
+    }
+    this.isCounted = true;
+    const isClean = this.tally.report().every(({ isNew, isRotated }) => isNew || !isRotated);
+    this.countedAt = isClean ? (this.options.cleanSince ?? this.revision) : this.revision;
+    this.changed();
+    return true;
+  }
+
+  /** Follows all writes. Resolves when the signal fires, or if the objects have to be counted again. */
+  async follow(source: KeyUseSource): Promise<void> {
+    const end = new AbortController();
+    const signal = AbortSignal.any([this.options.signal, end.signal]);
+    const startRevision = this.revision + 1n;
+    const watches = this.options.prefixes.map(async (prefix, index) => {
+      try {
+        for await (const updates of source.watch({ ...prefixRange(prefix), startRevision, previous: true, signal })) {
+          if (!this.apply(updates, index)) {
+            return;
+          }
+          this.changed();
+        }
+      } catch (error) {
+        if (!signal.aborted && !hasCode(error, 'revision.compacted')) {
+          throw error;
+        }
+      } finally {
+        end.abort();
+      }
+    });
+    await Promise.all(watches);
+  }
+
+  /** Returns false if etcd no longer has the previous value of a write: then the counts are unknown. */
+  private apply(updates: readonly WatchUpdate[], index: number): boolean {
+    for (const update of updates) {
+      switch (update.type) {
+        case 'live':
+        case 'progress':
+          this.interrupted.delete(index);
+          break;
+        case 'reconnecting':
+          this.interrupted.add(index);
+          break;
+        default:
+          if (!update.previous && !isFirstWrite(update)) {
+            return false;
+          }
+          this.interrupted.delete(index);
+          this.tally.write(update);
+          this.revision = update.modRevision > this.revision ? update.modRevision : this.revision;
+      }
+    }
+    return true;
+  }
+
+  private changed(): void {
+    this.options.onChange(() => this.report());
+  }
+
+  private get state(): KeyUseReport['state'] {
+    if (!this.isCounted) {
+      return 'counting';
+    }
+    return this.interrupted.size > 0 ? 'interrupted' : 'live';
+  }
+
+  private report(): KeyUseReport {
+    const { tally, revision, progress, isCounted } = this;
+    const uses = tally.report();
+    const isClean = isCounted && uses.every(({ isNew, isRotated }) => isNew || !isRotated);
+    const { replacedAt, earlierWrite } = tally;
+    return {
+      state: this.state,
+      revision,
+      progress,
+      uses,
+      left: tally.leftKeys(maxExamples),
+      // Which revisions had earlier keys before the objects were counted is unknown.
+      ...(isClean && { cleanSince: replacedAt > this.countedAt ? replacedAt : this.countedAt }),
+      ...(earlierWrite && { earlierWrite }),
+      servers: tally.serverChecks(),
+    };
+  }
+}
+
+function isFirstWrite({ type, version }: WatchEvent): boolean {
+  return type === 'put' && version === 1n;
+}
+
+/**
+ * What a file means for a new key (kubernetes.io, "Encrypting Confidential Data at Rest": rotate a decryption key).
+ * `read`: API servers can decrypt with it, but do not use it yet. `write`: they encrypt with it. `only`: they have no
+ * other key, and cannot read plaintext.
+ */
+export type RolloutStage = 'read' | 'write' | 'only';
+
+/**
+ * Returns the names that a key has in the entries of a file. A plugin has a name of its own in each entry, because an
+ * API server refuses two with the same name, but everywhere the same socket.
+ */
+export function namesOfKey({ entries }: EncryptionConfiguration, keyName: string): readonly string[] {
+  const plugins = entries.flatMap(({ providers }) => providers.filter(provider => provider.kind === 'kms'));
+  const named = plugins.find(({ name }) => name === keyName);
+  const same = plugins.filter(({ endpoint }) => endpoint === named?.endpoint).map(({ name }) => name);
+  return [...new Set([keyName, ...same])];
+}
+
+/**
+ * Returns the stage that a file is for: the earliest of the entries that have the key.
+ * @returns undefined if no entry has it.
+ */
+export function rolloutStage(configuration: EncryptionConfiguration, keyName: string): RolloutStage | undefined {
+  const names = namesOfKey(configuration, keyName);
+  const stages = configuration.entries.flatMap(entry => stageOfEntry(entry, names) ?? []);
+  return (['read', 'write', 'only'] as const).find(stage => stages.includes(stage));
+}
+
+/**
+ * Returns the file for the stage after `read` or `write`, including its secrets. The file for `only` makes all objects
+ * unreadable that are not encrypted with the key. Entries without the key are not changed, but no longer apply to
+ * resources that also have the key.
+ */
+export function nextRolloutFile(configuration: EncryptionConfiguration, keyName: string): string {
+  const names = namesOfKey(configuration, keyName);
+  if (rolloutStage(configuration, keyName) === 'read') {
+    return configurationText(names.reduce((changed, name) => withFirstKey(changed, { keyName: name }), configuration));
+  }
+  const isRotated = (entry: ConfigurationEntry) => stageOfEntry(entry, names) !== undefined;
+  const rotated = new Set(configuration.entries.filter(isRotated).flatMap(({ resources }) => resources));
+  // An API server joins the providers of all entries that name a resource.
+  const entries = configuration.entries.flatMap((entry): readonly ConfigurationEntry[] => {
+    if (isRotated(entry)) {
+      return [{ ...entry, providers: entry.providers.slice(0, 1).map(firstKey) }];
+    }
+    const resources = entry.resources.filter(resource => !rotated.has(resource));
+    return resources.length === 0 ? [] : [{ ...entry, resources }];
+  });
+  return configurationText({ entries });
+}
+
+function stageOfEntry({ providers }: ConfigurationEntry, names: readonly string[]): RolloutStage | undefined {
+  const hasNew = (provider: EncryptionProvider) => names.some(name => hasKey(provider, name));
+  const [first, ...others] = providers;
+  if (!first || !providers.some(hasNew)) {
+    return undefined;
+  }
+  if (!hasNew(firstKey(first))) {
+    return 'read';
+  }
+  return others.length > 0 || (isLocalProvider(first) && first.keys.length > 1) ? 'write' : 'only';
+}
+
+function firstKey(provider: EncryptionProvider): EncryptionProvider {
+  return isLocalProvider(provider) ? { ...provider, keys: provider.keys.slice(0, 1) } : provider;
+}

@@ -1,0 +1,3 @@
+export { liveDeletions } from './liveDeletions';
+export { livePastValues } from './livePastValues';
+export { liveWrites } from './liveWrites';

@@ -1,0 +1,367 @@
+/**
+ * Keeps what a view shows of some keys current, as client-go's informer does: it reads them at a revision, and then
+ * watches from there. It keeps the cells that its caller makes of each value, and never the value.
+ *
+ * Whatever ends the watch has the same remedy: the keys are read again, and only the values with a new revision are
+ * fetched. History is never replayed, because that delays the writes of the member. While the watch keeps ending, this
+ * becomes polling.
+ */
+
+import { pause, yieldIfDue } from '../base/concurrency';
+import { type Disposable, Emitter } from '../base/disposable';
+import { EtcdscopeError, isOutage, throwIfAborted } from '../base/errors';
+import { type KeyValue, later, noValue } from '../base/keyValue';
+import type { KeyspaceReader, Span } from '../keyspace/keyspaceReader';
+import { keyText } from '../keyspace/keyText';
+import { walkSpans } from '../keyspace/walkKeys';
+import { followSpans } from './internal/live/followSpans';
+import { type ListedKeys, readKeys } from './internal/live/readKeys';
+import { endsConnection, type ValueBudget, type Watchable, type WatchEvent } from './watchKeys';
+
+export interface LiveRow<Cells> {
+  /** The key in the notation of `keyText`. */
+  readonly id: string;
+  readonly key: Uint8Array;
+  /** A key that was deleted and created again has a different one. */
+  readonly createRevision: bigint;
+  readonly modRevision: bigint;
+  readonly cells: Cells;
+}
+
+/** A new row has no `before`, and a deleted one no `after`. */
+export interface RowChange<Cells> {
+  readonly id: string;
+  readonly before: LiveRow<Cells> | undefined;
+  readonly after: LiveRow<Cells> | undefined;
+  /**
+   * True for a deletion that a read has found. The key can have changed before it, so `before` need not be its last
+   * state.
+   */
+  readonly wasMissed?: boolean;
+}
+
+/** Why keys are not watched: the server refuses it, they are written too often, or they would need too many watches. */
+export type PollReason = 'refused' | 'flood' | 'tooManyRanges';
+
+/** How current the rows are. `readAt` is when they were last known to be current, in milliseconds since 1970. */
+export type Freshness =
+  /** The first read has not ended, so rows are missing. */
+  | { readonly kind: 'reading' }
+  /** The rows are those of a file or of an earlier revision. */
+  | { readonly kind: 'fixed' }
+  | { readonly kind: 'live' }
+  | { readonly kind: 'polled'; readonly readAt: number; readonly reason: PollReason }
+  /** Without an error, the rows are paused. Without a time, the first read has not ended. */
+  | { readonly kind: 'stale'; readonly readAt: number | undefined; readonly error?: unknown };
+
+export interface LiveRowsOptions<Cells> {
+  readonly reader: KeyspaceReader;
+  /** Absent if the keys cannot change. They are then read once. */
+  readonly store?: Watchable | undefined;
+  /**
+   * Makes the cells of a key. They must not keep its value. That is empty, with `isValueMissing`, if it was not read.
+   */
+  summarize(stored: KeyValue, signal: AbortSignal): Cells | Promise<Cells>;
+  /** Further keys get no row: see {@link LiveRows.isPartial}. */
+  readonly maxRows: number;
+  /** Limits the values that one read fetches. Without it, all are fetched. */
+  readonly wantsValue?: ValueBudget | undefined;
+}
+
+/** The keys to show. */
+export interface LiveScope {
+  /** Disjoint, and in key order. */
+  readonly spans: readonly Span[];
+  /** Each span takes one watch. If there are more spans than this, they are polled. */
+  readonly maxWatches?: number;
+  /** All keys of the spans, if the caller has just listed them. That saves a round trip. */
+  readonly listed?: ListedKeys | undefined;
+}
+
+/**
+ * Milliseconds between two polls. A poll that takes long waits `pollFactor` times as long, to spare the member and the
+ * link.
+ */
+const minPollPause = 2000;
+const maxPollPause = 60_000;
+const pollFactor = 5;
+/**
+ * Milliseconds before a read that has failed is repeated. They double, and stay short if the cluster did not get the
+ * request.
+ */
+const minRetryPause = 500;
+const maxOutagePause = 4000;
+/** A watch that has lasted this many milliseconds is started again at once. Otherwise, the time without one doubles. */
+const steadyWatchTime = 30_000;
+/** After so many watches in a row that have lost their connection, the keys are polled between the attempts. */
+const maxLostWatches = 3;
+
+export class LiveRows<Cells> implements Disposable {
+  private readonly known = new Map<string, LiveRow<Cells>>();
+  private readonly changes = new Emitter<readonly RowChange<Cells>[]>();
+  private pendingChanges: RowChange<Cells>[] = [];
+  private run: AbortController | undefined;
+  private readAt: number | undefined;
+  private state: Freshness = { kind: 'reading' };
+  private currentRevision = 0n;
+  private hasMoreKeys = false;
+
+  /** Fires with the changes in their order; without any if only {@link freshness} or {@link revision} has changed. */
+  readonly onDidChange = this.changes.event;
+
+  /** Reads nothing before {@link follow}. */
+  constructor(private readonly options: LiveRowsOptions<Cells>) {}
+
+  /** By their ids, in no order. */
+  get rows(): ReadonlyMap<string, LiveRow<Cells>> {
+    return this.known;
+  }
+
+  get freshness(): Freshness {
+    return this.state;
+  }
+
+  /** The rows contain all changes up to this revision. It is 0n while some keys of the scope have never been read. */
+  get revision(): bigint {
+    return this.currentRevision;
+  }
+
+  /** True if there are more keys than `maxRows`. */
+  get isPartial(): boolean {
+    return this.hasMoreKeys;
+  }
+
+  /**
+   * Reads the keys of a scope, and keeps their rows current. Call it again after a pause, or with a different scope.
+   */
+  follow(scope: LiveScope): void {
+    this.run?.abort();
+    this.run = new AbortController();
+    this.currentRevision = 0n;
+    void this.keepCurrent(scope, this.run.signal);
+  }
+
+  /** Ends all requests and watches. The rows stay. */
+  pause(): void {
+    const isFollowing = this.run !== undefined;
+    this.run?.abort();
+    this.run = undefined;
+    if (isFollowing && this.state.kind !== 'fixed') {
+      this.publish({ kind: 'stale', readAt: this.readAt });
+    }
+  }
+
+  dispose(): void {
+    this.run?.abort();
+    this.changes.dispose();
+  }
+
+  /** Never rejects: an error becomes the freshness. */
+  private async keepCurrent(scope: LiveScope, signal: AbortSignal): Promise<void> {
+    const { store } = this.options;
+    const { spans, maxWatches = spans.length } = scope;
+    let { listed } = scope;
+    let retryPause = minRetryPause;
+    const watching: Watching = { failures: 0, dueAt: 0, reason: undefined };
+    if (spans.length > maxWatches) {
+      watching.dueAt = Number.POSITIVE_INFINITY;
+      watching.reason = 'tooManyRanges';
+    }
+    while (!signal.aborted) {
+      try {
+        const startedAt = Date.now();
+        await this.read(spans, listed, signal);
+        this.readAt = startedAt;
+        retryPause = minRetryPause;
+        if (!store) {
+          this.publish({ kind: 'fixed' });
+          return;
+        }
+        if (watching.reason === undefined || Date.now() >= watching.dueAt) {
+          await this.watch(store, spans, watching, signal);
+          await pause(minRetryPause, signal);
+        } else {
+          this.publish({ kind: 'polled', readAt: startedAt, reason: watching.reason });
+          await pause(Math.min(maxPollPause, Math.max(minPollPause, (Date.now() - startedAt) * pollFactor)), signal);
+        }
+      } catch (error) {
+        if (signal.aborted) {
+          return;
+        }
+        this.publish({ kind: 'stale', readAt: this.readAt, error });
+        if (!store || endsConnection(error)) {
+          return;
+        }
+        await pause(retryPause, signal);
+        retryPause = Math.min(retryPause * 2, isOutage(error) ? maxOutagePause : maxPollPause);
+      }
+      listed = undefined;
+    }
+  }
+
+  /** Returns when the watch has ended, with the time of the next one in `watching`. @throws if the cluster is lost. */
+  private async watch(store: Watchable, spans: readonly Span[], watching: Watching, signal: AbortSignal) {
+    const startedAt = Date.now();
+    if (watching.reason === undefined) {
+      this.publish({ kind: 'live' });
+    } else {
+      this.publish({ kind: 'polled', readAt: this.readAt ?? startedAt, reason: watching.reason });
+    }
+    const end = await followSpans({
+      reader: this.options.reader,
+      store,
+      spans,
+      startRevision: this.currentRevision + 1n,
+      signal,
+      take: (events, taking) => this.takeEvents(events, taking),
+    });
+    throwIfAborted(signal);
+    watching.failures = Date.now() - startedAt >= steadyWatchTime ? 1 : watching.failures + 1;
+    watching.dueAt = Date.now() + Math.min(maxPollPause, minPollPause * (2 ** (watching.failures - 1) - 1));
+    if (end.kind === 'lost') {
+      // A proxy can pass on reads, and break every stream.
+      watching.reason = watching.failures > maxLostWatches ? 'refused' : undefined;
+      throw end.error;
+    }
+    watching.reason = end.kind;
+    this.publish({ kind: 'polled', readAt: this.readAt ?? startedAt, reason: watching.reason });
+  }
+
+  private async takeEvents(events: readonly WatchEvent[], signal: AbortSignal): Promise<void> {
+    for (const event of events) {
+      const { key, value, modRevision, createRevision, version, lease = 0n } = event;
+      const id = keyText(key);
+      // A walk that a compaction has moved returns values that are newer than its first revision.
+      const isNews = modRevision > (this.known.get(id)?.modRevision ?? 0n);
+      if (isNews && event.type === 'delete') {
+        this.remove(id);
+      } else if (isNews) {
+        await this.put({ key, value: value ?? noValue, modRevision, createRevision, version, lease }, signal);
+      }
+      this.currentRevision = later(this.currentRevision, modRevision);
+    }
+    this.readAt = Date.now();
+    if (events.length > 0 || this.state.kind !== 'live') {
+      this.publish({ kind: 'live' });
+    }
+  }
+
+  private async read(spans: readonly Span[], listed: ListedKeys | undefined, signal: AbortSignal): Promise<void> {
+    const { reader, wantsValue } = this.options;
+    this.hasMoreKeys = false;
+    if (this.known.size === 0 && !wantsValue) {
+      this.currentRevision = await this.readAllValues(spans, signal);
+      return;
+    }
+    const changed = listed && this.known.size === 0 ? listed : await this.findChangedKeys(spans, signal);
+    for await (const page of readKeys(reader, changed, { wantsValue, signal })) {
+      await this.putPage(page, signal);
+    }
+    throwIfAborted(signal);
+    this.currentRevision = changed.revision;
+  }
+
+  /** Returns the revision from which to watch: the first one, if a compaction has moved the walk to a later one. */
+  private async readAllValues(spans: readonly Span[], signal: AbortSignal): Promise<bigint> {
+    let revision: bigint | undefined;
+    const options = { signal, sharesMemory: true, allowsMissingValues: true };
+    for await (const page of walkSpans(this.options.reader, spans, options)) {
+      revision ??= page.revision;
+      await this.putPage(page.keyValues, signal);
+      if (this.hasMoreKeys) {
+        break;
+      }
+    }
+    throwIfAborted(signal);
+    return revision ?? 0n;
+  }
+
+  /** Lists the keys without their values, and removes the rows of those that are gone. */
+  private async findChangedKeys(spans: readonly Span[], signal: AbortSignal): Promise<ListedKeys> {
+    const { reader, maxRows } = this.options;
+    const found = new Set<string>();
+    const runs: Uint8Array[][] = [];
+    let run: Uint8Array[] | undefined;
+    let revision: bigint | undefined;
+    for await (const page of walkSpans(reader, spans, { signal, keysOnly: true })) {
+      if (page.moves > 0) {
+        throw new EtcdscopeError('revision.compacted', { revision });
+      }
+      revision = page.revision;
+      for (const { key, modRevision } of page.keyValues.slice(0, maxRows - found.size)) {
+        const id = keyText(key);
+        found.add(id);
+        if (this.known.get(id)?.modRevision === modRevision) {
+          run = undefined;
+        } else if (run && spans.length === 1) {
+          run.push(key);
+        } else {
+          // Other keys can be between two spans.
+          run = [key];
+          runs.push(run);
+        }
+      }
+      if (page.walked > maxRows) {
+        this.hasMoreKeys = true;
+        break;
+      }
+    }
+    throwIfAborted(signal);
+    for (const id of this.known.keys()) {
+      if (!found.has(id)) {
+        this.remove(id, { wasMissed: true });
+      }
+    }
+    return { runs, revision: revision ?? 0n };
+  }
+
+  private async putPage(keyValues: readonly KeyValue[], signal: AbortSignal): Promise<void> {
+    for (const stored of keyValues) {
+      await this.put(stored, signal);
+    }
+    if (this.pendingChanges.length > 0) {
+      this.publish(this.state);
+    }
+  }
+
+  private async put(stored: KeyValue, signal: AbortSignal): Promise<void> {
+    await yieldIfDue();
+    const cells = await this.options.summarize(stored, signal);
+    throwIfAborted(signal);
+    const id = keyText(stored.key);
+    const before = this.known.get(id);
+    if (!before && this.known.size >= this.options.maxRows) {
+      this.hasMoreKeys = true;
+      return;
+    }
+    const { createRevision, modRevision } = stored;
+    // The key is copied, because it can be a view of the whole response.
+    const after = { id, key: before?.key ?? new Uint8Array(stored.key), createRevision, modRevision, cells };
+    this.known.set(id, after);
+    this.pendingChanges.push({ id, before, after });
+  }
+
+  private remove(id: string, { wasMissed = false } = {}): void {
+    const before = this.known.get(id);
+    if (before) {
+      this.known.delete(id);
+      this.pendingChanges.push({ id, before, after: undefined, wasMissed });
+    }
+  }
+
+  private publish(freshness: Freshness): void {
+    const changes = this.pendingChanges;
+    this.pendingChanges = [];
+    this.state = freshness;
+    this.changes.fire(changes);
+  }
+}
+
+interface Watching {
+  /** How many watches in a row have ended early. */
+  failures: number;
+  /** When the next one may start, in milliseconds since 1970. */
+  dueAt: number;
+  /** Undefined if the next one is expected to work. */
+  reason: PollReason | undefined;
+}

@@ -1,0 +1,711 @@
+/** Asks each member for its facts, and draws those of the cluster from them. */
+
+import { bytesFromText } from '../base/bytes';
+import { getOrCreate } from '../base/collections';
+import { throwIfAborted } from '../base/errors';
+import { parseRoute } from '../base/locations';
+import { findRepeatedLoopback } from '../base/thisMachine';
+import type { ClusterMember, KeyspaceHash, MemberStatus } from '../etcd/clusterTypes';
+import type { UnusableAddress } from '../etcd/endpoint';
+import type { EtcdReader } from '../etcd/etcdStore';
+import {
+  type AuthenticationFacts,
+  type ClusterFacts,
+  type CompactionFacts,
+  type ConsistencyFacts,
+  type EndpointFacts,
+  type Fact,
+  type FirstAnswers,
+  type HashFacts,
+  known,
+  type MemberFacts,
+  type MemberRole,
+  notAsked,
+  type RevisionGap,
+  settleAsFact,
+} from './healthFacts';
+import { measureMember, unmeasured } from './internal/members/measureMember';
+import {
+  type EndpointAnswer,
+  EndpointAnswers,
+  firstMemberList,
+  headStart,
+  unlisted,
+  whyUnreached,
+} from './internal/members/memberList';
+import { withSilentHosts } from './internal/members/ownNodes';
+import { MetricsMemory } from './memberMetrics';
+import { Deadline, type DeadlineOptions, firstThat, leaderOf, quorumOf, sleep, statusAlarms } from './memberState';
+
+/** A member's status, or the reason why it has none; further answers are pending. */
+export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'isEndpointShared' | 'status'>;
+
+export interface ComparisonOptions extends Omit<DeadlineOptions, 'access'> {
+  readonly access: Pick<DeadlineOptions['access'], 'hashKv' | 'look'>;
+}
+
+export interface HashOptions extends ComparisonOptions {
+  readonly isSkipped?: boolean | undefined;
+}
+
+export interface MemberHashes {
+  readonly consistency: Fact<ConsistencyFacts>;
+  /** By member id. */
+  readonly hashes: ReadonlyMap<bigint, Fact<HashFacts>>;
+}
+
+/**
+ * Bytes in use, equal to etcd's default quota. Larger databases are not hashed: the member reads the whole database for
+ * that, which takes seconds even at this size.
+ */
+const maxHashedBytes = 2 * 1024 ** 3;
+
+/** A compaction can happen between the members' answers. The next attempt probably runs after it. */
+const maxAttempts = 3;
+
+/**
+ * Asks all reached members for the hash of their keys, at the newest revision that all of them have.
+ * @throws {EtcdscopeError} `cancelled`.
+ */
+export async function hashMembers(members: readonly MemberStanding[], options: HashOptions): Promise<MemberHashes> {
+  const { access, deadline, signal, isSkipped } = options;
+  const refusal = isSkipped ? notAsked('notWanted') : whyNot(members);
+  if (refusal) {
+    return { consistency: refusal, hashes: new Map() };
+  }
+  let asked = members.flatMap(({ id, endpoint, status }) =>
+    endpoint !== undefined && status.value ? [{ id, endpoint, revision: status.value.header.revision }] : [],
+  );
+  for (let attempt = 1; ; attempt++) {
+    const revision = asked.reduce(
+      (least, each) => (each.revision < least ? each.revision : least),
+      asked[0]?.revision ?? 0n,
+    );
+    const answers = await Promise.all(
+      asked.map(({ endpoint }) =>
+        settleAsFact(access.hashKv(endpoint, revision, { timeoutMilliseconds: deadline.left, signal })),
+      ),
+    );
+    const isUneven = new Set(answers.map(({ value }) => value?.compactRevision)).size > 1;
+    if (!isUneven || attempt === maxAttempts || deadline.hasPassed) {
+      return {
+        consistency: known({ revision }),
+        hashes: new Map(asked.map(({ id }, index) => [id, factsOf(answers[index] as Fact<KeyspaceHash>)])),
+      };
+    }
+    // Each answer contains the current revision of its member.
+    asked = asked.map((each, index) => ({
+      ...each,
+      revision: answers[index]?.value?.header.revision ?? each.revision,
+    }));
+    const newest = asked.reduce((max, each) => (each.revision > max ? each.revision : max), 0n);
+    asked = asked.map((each, index) => (answers[index]?.value ? each : { ...each, revision: newest }));
+  }
+}
+
+/**
+ * Finds out whether members count different revisions for the same writes. A member that only lags catches up before it
+ * answers a linearizable read, so a revision below one that was seen before is proof. Hashes miss this: up to the
+ * lowest revision they can be equal, and usually the other members have compacted it (etcd-io/etcd#13766).
+ * @throws {EtcdscopeError} `cancelled`.
+ */
+export async function findRevisionGap(
+  members: readonly MemberStanding[],
+  { access, deadline, signal }: ComparisonOptions,
+): Promise<RevisionGap | undefined> {
+  // Members that follow different leaders can be separate clusters, which a different check reports.
+  const leader = leaderOf(members);
+  const followers = members.flatMap(({ id, endpoint, status: { value } }) =>
+    endpoint !== undefined && value && value.leader === leader && !value.isLearner
+      ? [{ id, endpoint, revision: value.header.revision }]
+      : [],
+  );
+  const revision = newest(followers.map(each => each.revision)) ?? 0n;
+  const options = { timeoutMilliseconds: deadline.left, signal };
+  const lower = followers.filter(each => each.revision < revision);
+  const answers = await Promise.all(
+    lower.map(({ endpoint }) => settleAsFact(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
+  );
+  const behind = lower.filter((_, index) => (answers[index]?.value?.revision ?? revision) < revision);
+  return behind.length > 0 ? { revision, behind: behind.map(({ id }) => id) } : undefined;
+}
+
+function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked> | undefined {
+  if (members.some(({ isEndpointShared }) => isEndpointShared)) {
+    return notAsked('sharedEndpoint');
+  }
+  const statuses = members.flatMap(({ endpoint, status }) =>
+    endpoint !== undefined && status.value ? [status.value] : [],
+  );
+  if (statuses.length < 2) {
+    return notAsked('nothingToCompare');
+  }
+  const size = Math.max(...statuses.map(({ databaseSizeInUse }) => Number(databaseSizeInUse)));
+  return size > maxHashedBytes ? notAsked('databaseTooLarge', { size, limit: maxHashedBytes }) : undefined;
+}
+
+function factsOf({ value, problem }: Fact<KeyspaceHash>): Fact<HashFacts> {
+  return value ? known({ hash: value.hash, compactRevision: value.compactRevision }) : { problem };
+}
+
+/**
+ * Finds out whether authentication is enabled.
+ * @throws {EtcdscopeError} `cancelled`.
+ */
+export async function authenticationFacts(
+  store: EtcdReader,
+  endpoint: string,
+  { deadline, signal }: DeadlineOptions,
+): Promise<Fact<AuthenticationFacts>> {
+  const { memberAccess } = store;
+  if (memberAccess.hasCredentials) {
+    // The connection has a user name, and etcd reported whether authentication is enabled when a token was requested.
+    return known({ isEnabled: !store.isAuthenticationDisabled });
+  }
+  const options = () => ({ timeoutMilliseconds: deadline.left, signal });
+  const asked = await settleAsFact(memberAccess.authStatus(endpoint, options()));
+  if (asked.value) {
+    return known({ isEnabled: asked.value.isEnabled });
+  }
+  // Only a cluster with authentication enabled rejects requests with these codes.
+  if (/^auth\./.test(asked.problem.code)) {
+    return known({ isEnabled: true });
+  }
+  // Members before 3.5 do not report it. But clients with neither password nor certificate can read only if it is
+  // disabled.
+  if (memberAccess.hasClientCertificate || asked.problem.code === 'call.timeout') {
+    return { problem: asked.problem };
+  }
+  const read = await settleAsFact(memberAccess.look(endpoint, { key: anyKey, isSerializable: true }, options()));
+  if (read.value) {
+    return known({ isEnabled: false });
+  }
+  return /^auth\./.test(read.problem.code) ? known({ isEnabled: true }) : { problem: read.problem };
+}
+
+const anyKey = bytesFromText('health');
+
+/** Derived from answers that the members have already given: HashKV and /metrics both contain the compact revision. */
+export function compactionFacts(
+  members: readonly MemberFacts[],
+  hashes: ReadonlyMap<bigint, Fact<HashFacts>>,
+): Fact<CompactionFacts> {
+  const compactRevision = newest([
+    ...[...hashes.values()].flatMap(({ value }) => (value ? [value.compactRevision] : [])),
+    ...members.flatMap(({ metrics }) =>
+      metrics.value?.compactRevision === undefined ? [] : [BigInt(Math.trunc(metrics.value.compactRevision))],
+    ),
+  ]);
+  const currentRevision = newest(
+    members.flatMap(({ status, metrics }) => {
+      if (status.value) {
+        return [status.value.header.revision];
+      }
+      return metrics.value?.currentRevision === undefined ? [] : [BigInt(Math.trunc(metrics.value.currentRevision))];
+    }),
+  );
+  if (members.every(({ endpoint }) => endpoint === undefined)) {
+    return notAsked('memberUnreachable');
+  }
+  if (compactRevision === undefined || currentRevision === undefined) {
+    const problem = members.find(({ metrics }) => metrics.problem)?.metrics.problem;
+    return {
+      problem: problem ?? { code: 'call.unsupported', facts: { metric: 'etcd_debugging_mvcc_compact_revision' } },
+    };
+  }
+  const compactions = members.flatMap(({ metrics }) => metrics.value?.lastCompactionAt ?? []);
+  return known({
+    currentRevision,
+    // etcd reports -1 before the first compaction.
+    compactRevision: compactRevision < 0n ? 0n : compactRevision,
+    ...(compactions.length > 0 && { lastCompactionAt: Math.max(...compactions) }),
+  });
+}
+
+function newest(revisions: readonly bigint[]): bigint | undefined {
+  return revisions.reduce<bigint | undefined>(
+    (max, revision) => (max === undefined || revision > max ? revision : max),
+    undefined,
+  );
+}
+
+/**
+ * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside
+ * their network, and silence at their addresses proves nothing. Only a member that works, and is not connected to them,
+ * shows that they are down.
+ */
+export function behindBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
+  const { endpoint } = members.find(({ isEndpointShared }) => isEndpointShared) ?? {};
+  if (endpoint === undefined) {
+    return members;
+  }
+  const peerLists = members.flatMap(({ linearizableRead, metrics }) =>
+    linearizableRead.value !== undefined && metrics.value?.activePeers ? [metrics.value.activePeers] : [],
+  );
+  return members.map((member): MemberFacts => {
+    if (member.endpoint !== undefined || !member.isStarted) {
+      return member;
+    }
+    const isDisconnected = peerLists.length > 0 && !peerLists.flat().includes(member.id);
+    const status = isDisconnected
+      ? { problem: { code: 'cluster.memberDisconnected' as const, facts: { endpoint } } }
+      : notAsked('behindBalancer');
+    return { ...member, status };
+  });
+}
+
+export interface CollectMembersOptions {
+  readonly signal?: AbortSignal;
+  /** The deadline for all requests to all members together, 3000 by default. The time on the link is added. */
+  readonly deadlineMilliseconds?: number;
+  /**
+   * Requests only what changes every second: the status and a linearizable read. The other measurements are then
+   * `notWanted`, and the certificate is absent. For callers that poll frequently.
+   */
+  readonly isBrief?: boolean;
+  /** Omits the serializable read, which is then `notWanted`. For callers that show only the linearizable one. */
+  readonly isLinearizableEnough?: boolean;
+  /**
+   * Uses only the connection's own endpoints. Members at other addresses are then `notAsked`. For background checks,
+   * which should not repeatedly try addresses that may be unreachable from here.
+   */
+  readonly areEndpointsEnough?: boolean;
+  /**
+   * Also looks for a `revisionGap`. That takes one more read at each member that reported a lower revision than the
+   * others.
+   */
+  readonly isCompared?: boolean;
+  /** Called for each member as soon as its own answers are complete, while other members are still pending. */
+  readonly onMember?: (member: MemberFacts) => void;
+  /** Called for each voting member as soon as it has answered at all, before it is measured. */
+  readonly onAnswer?: (answers: FirstAnswers) => void;
+}
+
+const defaultDeadlineMilliseconds = 3000;
+/** Finding a member, connecting to it, timing its reads and fetching its metrics. */
+const roundTripsOfSurvey = 24;
+/** In addition to the deadline, which a silent member uses up. */
+const comparisonMilliseconds = 1000;
+
+/** Milliseconds that a member has to answer at its own address, after it has answered through a load balancer. */
+const ownAddressMilliseconds = 1000;
+
+/**
+ * Asks every member individually and in parallel: at the connection's endpoints and, for members to which none of these
+ * leads, at their advertised addresses. A member that does not answer within the deadline is included with its problem.
+ *
+ * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
+ */
+export async function collectMembers(store: EtcdReader, options: CollectMembersOptions = {}): Promise<ClusterFacts> {
+  store.requireEtcd();
+  const facts = await surveyMembers(store, options);
+  if (!options.isCompared) {
+    return facts;
+  }
+  const revisionGap = await findRevisionGap(
+    facts.members.filter(({ linearizableRead }) => linearizableRead.value !== undefined),
+    {
+      access: store.memberAccess,
+      deadline: new Deadline(comparisonMilliseconds, { link: store.memberAccess.roundTrips, roundTrips: 1 }),
+      signal: options.signal,
+    },
+  );
+  return { ...facts, ...(revisionGap && { revisionGap }) };
+}
+
+/** A member that has answered; further answers are pending. */
+export interface ReachedMember {
+  readonly endpoint: string;
+  readonly isEndpointShared?: true;
+  readonly status: MemberFacts['status'];
+}
+
+/** Receives intermediate results, so that the caller can send further requests while the survey is running. */
+interface SurveyOptions extends CollectMembersOptions {
+  /** Called for each member that answers, when further requests no longer distort the timing of its reads. */
+  readonly onReached?: (member: ReachedMember) => void;
+  /**
+   * Called once, after {@link onReached} was called for the last member that answers and no other member is pending.
+   */
+  readonly onAllReached?: (members: readonly MemberStanding[]) => void;
+}
+
+/** Does the same as {@link collectMembers}, and reports intermediate results. */
+export async function surveyMembers(store: EtcdReader, options: SurveyOptions): Promise<ClusterFacts> {
+  const { signal, deadlineMilliseconds = defaultDeadlineMilliseconds } = options;
+  throwIfAborted(signal);
+  await store.memberAccess.prepare(signal);
+  const deadline = new Deadline(deadlineMilliseconds, {
+    link: store.memberAccess.roundTrips,
+    roundTrips: roundTripsOfSurvey,
+  });
+  return new Survey(store, deadline, options).run();
+}
+
+class Survey {
+  private readonly takenAt = Date.now();
+  private readonly started = performance.now();
+  private readonly answers: EndpointAnswers;
+  private readonly configured: readonly string[];
+  private readonly standings: MemberStanding[] = [];
+  private memberCount = 0;
+  /** The loopback URLs that several members advertise. */
+  private repeatedUrls: ReadonlySet<string> = new Set();
+  private first: FirstAnswers = { voters: 0, reachable: 0, size: 0 };
+
+  constructor(
+    private readonly store: EtcdReader,
+    private readonly deadline: Deadline,
+    private readonly options: SurveyOptions,
+  ) {
+    this.answers = new EndpointAnswers(store.memberAccess, deadline, options.signal);
+    this.configured = store.memberAccess.endpoints;
+  }
+
+  async run(): Promise<ClusterFacts> {
+    const asked = this.configured.map(url => this.answers.ask(url));
+    const ownAnswers = Promise.all(asked);
+    ownAnswers.catch(() => undefined);
+    // For callers that poll every few seconds, a faster member list is not worth a second request.
+    const askedFirst = Math.min(this.configured.length, this.options.isBrief ? 1 : 2);
+    const memberList = await firstMemberList(this.answers, [...this.configured, ...this.knownAddresses()], askedFirst);
+    if (memberList.value) {
+      memberLists.set(this.store, memberList.value);
+    }
+    const members = await this.ask(memberList, ownAnswers);
+    if (!this.options.isBrief) {
+      // An endpoint that is only slower than a different address of its member must not be reported as silent.
+      await ownAnswers;
+    }
+    const facts = this.summary(memberList, members);
+    noticeReplacement(this.store, facts);
+    return facts;
+  }
+
+  /**
+   * Returns the addresses of the members that an earlier survey found. The endpoints of the connection can be down
+   * while other members are healthy.
+   */
+  private knownAddresses(): readonly string[] {
+    if (this.options.areEndpointsEnough) {
+      return [];
+    }
+    const urls = (memberLists.get(this.store) ?? []).flatMap(({ clientUrls }) => this.resolved(clientUrls));
+    return [...new Set(this.routesTo(urls))].filter(url => !this.configured.includes(url));
+  }
+
+  /** Returns the routes of the connection that have these addresses, and the other usable addresses as they are. */
+  private routesTo(addresses: readonly ResolvedAddress[]): readonly string[] {
+    return addresses.flatMap(address => {
+      if (!('endpoint' in address)) {
+        return [];
+      }
+      const routes = this.store.memberAccess.routesTo(address.endpoint);
+      return routes.length > 0 ? routes : [address.endpoint];
+    });
+  }
+
+  private resolved(clientUrls: readonly string[]): readonly ResolvedAddress[] {
+    let used = 0;
+    return clientUrls.slice(0, maxListedAddresses).map((url): ResolvedAddress => {
+      const address = used < maxAddresses ? this.store.memberAccess.resolve(url) : tooManyAddresses;
+      used += 'endpoint' in address ? 1 : 0;
+      return address;
+    });
+  }
+
+  private async ask(
+    memberList: Fact<readonly ClusterMember[]>,
+    ownAnswers: Promise<readonly EndpointAnswer[]>,
+  ): Promise<readonly MemberFacts[]> {
+    if (memberList.value) {
+      this.memberCount = memberList.value.length;
+      this.repeatedUrls = findRepeatedLoopback(memberList.value.flatMap(({ clientUrls }) => [...new Set(clientUrls)]));
+      this.first = { ...this.first, voters: memberList.value.filter(({ isLearner }) => !isLearner).length };
+      return Promise.all(memberList.value.map(member => this.listed(member, ownAnswers)));
+    }
+    const answers = unlisted(await ownAnswers);
+    this.memberCount = answers.length;
+    return Promise.all(answers.map(answer => this.answering(answer)));
+  }
+
+  private async listed(member: ClusterMember, ownAnswers: Promise<readonly EndpointAnswer[]>): Promise<MemberFacts> {
+    const advertised = this.resolved(member.clientUrls);
+    const urls = this.routesTo(advertised);
+    // A member that was added but never started does not listen on any address.
+    const answer = hasStarted(member) ? await this.find(member, urls, ownAnswers) : undefined;
+    if (answer && !member.isLearner) {
+      const { voters, reachable, size } = this.first;
+      this.first = {
+        voters,
+        reachable: reachable + 1,
+        size: Math.max(size, Number(answer.status.value?.databaseSize ?? 0)),
+      };
+      this.options.onAnswer?.(this.first);
+    }
+    return this.describe(member, advertised, answer);
+  }
+
+  /** Returns the member's own answer: if possible from an address that leads only to it. */
+  private find(
+    member: ClusterMember,
+    advertised: readonly string[],
+    ownAnswers: Promise<readonly EndpointAnswer[]>,
+  ): Promise<EndpointAnswer | undefined> {
+    const direct = this.findDirectly(member, advertised, ownAnswers);
+    const shared = this.firstAnswer(
+      this.configured,
+      ({ intermediary, memberId }) => intermediary !== undefined && memberId.value === member.id,
+    ).then(
+      async answer =>
+        answer && ((await Promise.race([direct, sleep(this.deadline.atMost(ownAddressMilliseconds))])) ?? answer),
+    );
+    return firstThat([direct, shared], answer => answer !== undefined);
+  }
+
+  /** Returns the answer from whichever address of the member answers first. */
+  private async findDirectly(
+    member: ClusterMember,
+    advertised: readonly string[],
+    ownAnswers: Promise<readonly EndpointAnswer[]>,
+  ): Promise<EndpointAnswer | undefined> {
+    // An endpoint that refuses to identify its member is assigned to the member that advertises its address, unless
+    // others do too.
+    const isOnlyOwner = (url: string) => advertised.includes(url) && !this.repeatedUrls.has(parseRoute(url).url);
+    const isIt = ({ memberId, isRefusal, url, intermediary }: EndpointAnswer) =>
+      !intermediary && (memberId.value === member.id || (isRefusal && isOnlyOwner(url)));
+    const own = this.firstAnswer(this.configured, isIt);
+    await Promise.race([own, ownAnswers, sleep(this.deadline.atMost(headStart))]);
+    const known = this.configured.map(url => this.answers.at(url)).find(answer => answer && isIt(answer));
+    if (known) {
+      return known;
+    }
+    const others = this.options.areEndpointsEnough ? [] : advertised;
+    return this.firstAnswer([...new Set([...this.configured, ...others])], isIt);
+  }
+
+  private firstAnswer(urls: readonly string[], fits: (answer: EndpointAnswer) => boolean) {
+    const answers = urls.map(url => this.answers.ask(url));
+    return firstThat(answers, fits);
+  }
+
+  private async describe(
+    member: ClusterMember,
+    advertised: readonly ResolvedAddress[],
+    answer: EndpointAnswer | undefined,
+  ): Promise<MemberFacts> {
+    const endpoints = this.endpointsOf(member, advertised, answer);
+    const isStarted = hasStarted(member) || answer !== undefined;
+    const status = answer?.status ?? { problem: whyUnreached(isStarted, endpoints) };
+    const isSecure = (answer?.url ?? this.configured[0])?.startsWith('https:') ?? false;
+    const place = answer && { endpoint: answer.url, ...(answer.intermediary && { isEndpointShared: true as const }) };
+    const onRead = () => this.take({ id: member.id, ...place, status });
+    if (!answer) {
+      onRead();
+    }
+    const measures = answer ? await this.measure(member.id, answer, onRead) : unmeasured(isSecure);
+    const { value: metrics } = measures.metrics;
+    const memory = getOrCreate(memories, this.store, () => new MetricsMemory());
+    const earlierMetrics = metrics && memory.next(member.id, metrics);
+    const facts: MemberFacts = {
+      ...member,
+      isStarted,
+      endpoints,
+      ...place,
+      status,
+      ...(status.value && { role: roleOf(status.value) }),
+      alarms: status.value ? statusAlarms(status.value) : [],
+      ...measures,
+      ...(earlierMetrics && { earlierMetrics }),
+    };
+    this.options.onMember?.(facts);
+    return facts;
+  }
+
+  /** Describes a member about which only its own answer is known. */
+  private answering(answer: EndpointAnswer): Promise<MemberFacts> {
+    const id = answer.memberId.value ?? 0n;
+    const isLearner = answer.status.value?.isLearner ?? false;
+    return this.describe({ id, name: '', peerUrls: [], clientUrls: [], isLearner }, [], answer);
+  }
+
+  private measure(id: bigint, { url, status }: EndpointAnswer, onRead: () => void) {
+    const { store, deadline, options } = this;
+    return measureMember({ ...options, access: store.memberAccess, deadline, id, endpoint: url, status, onRead });
+  }
+
+  private take(member: MemberStanding): void {
+    const { endpoint } = member;
+    this.standings.push(member);
+    if (endpoint !== undefined) {
+      this.options.onReached?.({ ...member, endpoint });
+    }
+    if (this.standings.length === this.memberCount) {
+      this.options.onAllReached?.(this.standings);
+    }
+  }
+
+  /**
+   * Adds the endpoints of the connection at which a member answered only after it was described by its first answer.
+   */
+  private withLateEndpoints(member: MemberFacts): MemberFacts {
+    const late = this.configured
+      .filter(url => this.memberAt(url)?.value === member.id && member.endpoints.every(each => each.url !== url))
+      .map(url => ({ url, isConfigured: true, isAdvertised: false, answeredBy: { value: member.id } }));
+    return late.length === 0 ? member : { ...member, endpoints: [...member.endpoints, ...late] };
+  }
+
+  /** Returns the only member that an address leads to, if it has answered. */
+  private memberAt(url: string): Fact<bigint> | undefined {
+    const answer = this.answers.at(url);
+    return answer?.intermediary ? notAsked('sharedEndpoint') : answer?.memberId;
+  }
+
+  private endpointsOf(
+    member: ClusterMember,
+    advertised: readonly ResolvedAddress[],
+    answer: EndpointAnswer | undefined,
+  ): readonly EndpointFacts[] {
+    const byUrl = new Map<string, EndpointFacts>();
+    for (const url of this.configured) {
+      const found = this.answers.at(url);
+      if (found && (this.memberAt(url)?.value === member.id || url === answer?.url)) {
+        byUrl.set(url, { url, isConfigured: true, isAdvertised: false, answeredBy: found.memberId });
+      }
+    }
+    for (const [index, address] of advertised.entries()) {
+      for (const endpoint of this.describeAdvertised(member, member.clientUrls[index] ?? '', address, answer)) {
+        byUrl.set(endpoint.url, endpoint);
+      }
+    }
+    const endpoints = [...byUrl.values()];
+    // First the address at which the member answered, then the configured ones, then the others.
+    const rank = ({ url, isConfigured }: EndpointFacts) => {
+      if (url === answer?.url) {
+        return 0;
+      }
+      return isConfigured ? 1 : 2;
+    };
+    return endpoints.sort((a, b) => rank(a) - rank(b));
+  }
+
+  /** Returns what is known about the routes to one of the client URLs of a member. */
+  private describeAdvertised(
+    member: ClusterMember,
+    clientUrl: string,
+    address: ResolvedAddress,
+    answer: EndpointAnswer | undefined,
+  ): readonly EndpointFacts[] {
+    const describe = (url: string, isConfigured: boolean, answeredBy: Fact<bigint> | undefined): EndpointFacts => ({
+      url,
+      isConfigured,
+      isAdvertised: true,
+      ...(answeredBy && { answeredBy }),
+    });
+    if (!('endpoint' in address)) {
+      const url = clientUrl.slice(0, maxUrlCharacters);
+      return [describe(url, this.configured.includes(url), whyNotAsked(address.reason, answer))];
+    }
+    const routes = this.routesTo([address]);
+    const own = routes.filter(url => this.memberAt(url)?.value === member.id);
+    const isOnOwnNode = this.repeatedUrls.has(clientUrl) && !routes.some(url => this.answers.at(url)?.intermediary);
+    if (own.length === 0 && isOnOwnNode) {
+      // What answers there, or fails to, says nothing about this member.
+      return [describe(address.endpoint, false, notAsked('ownNodeOnly'))];
+    }
+    return (own.length > 0 ? own : routes).map(url => describe(url, this.configured.includes(url), this.memberAt(url)));
+  }
+
+  /** Returns the endpoints of the connection that lead neither to one of these members, nor to an intermediary. */
+  private findUnmatched(members: readonly MemberFacts[]): readonly EndpointFacts[] {
+    const matched = new Set(
+      members.flatMap(({ endpoints }) => endpoints.filter(({ isConfigured }) => isConfigured)).map(({ url }) => url),
+    );
+    return this.configured
+      .filter(url => !matched.has(url) && !this.answers.at(url)?.intermediary)
+      .map(url => ({
+        url,
+        isConfigured: true,
+        isAdvertised: false,
+        answeredBy: this.answers.at(url)?.memberId ?? { problem: { code: 'call.timeout', facts: { endpoint: url } } },
+      }));
+  }
+
+  private summary(memberList: Fact<readonly ClusterMember[]>, described: readonly MemberFacts[]): ClusterFacts {
+    const found = behindBalancer(described.map(member => this.withLateEndpoints(member)));
+    const members = withSilentHosts(found, this.findUnmatched(found));
+    const intermediaries = this.configured.flatMap(url => this.answers.at(url)?.intermediary ?? []);
+    const leader = leaderOf(members);
+    const { clientCertificate } = this.store.memberAccess;
+    const lastMemberList = memberList.value ? undefined : memberLists.get(this.store);
+    const clusterId = members.find(({ status }) => status.value)?.status.value?.header.clusterId;
+    return {
+      takenAt: this.takenAt,
+      durationMilliseconds: performance.now() - this.started,
+      configuredEndpoints: this.configured,
+      ...(clusterId !== undefined && { clusterId }),
+      memberList,
+      ...(lastMemberList && { lastMemberList }),
+      members,
+      unmatchedEndpoints: this.findUnmatched(members),
+      ...(intermediaries.length > 0 && { intermediaries }),
+      ...(memberList.value && { quorum: quorumOf(members) }),
+      ...(leader !== undefined && { leader }),
+      ...(clientCertificate && { clientCertificate }),
+    };
+  }
+}
+
+/**
+ * Ends the history of a store if all members belong to a different cluster than before. Its readers then begin again,
+ * instead of the next command failing. An endpoint that leads elsewhere than the others proves nothing.
+ */
+function noticeReplacement({ history }: EtcdReader, { members, unmatchedEndpoints }: ClusterFacts): void {
+  const before = history.known?.clusterId;
+  const headers = members.flatMap(({ status }) => status.value?.header ?? []);
+  const isReplaced =
+    before !== undefined &&
+    headers.every(({ clusterId }) => clusterId !== 0n && clusterId !== before) &&
+    unmatchedEndpoints.every(({ answeredBy }) => answeredBy?.value === undefined);
+  if (isReplaced && headers[0]) {
+    history.end(headers[0].revision);
+  }
+}
+
+/** The earlier metrics of each store, kept as long as the store is in use. */
+const memories = new WeakMap<EtcdReader, MetricsMemory>();
+
+/** The last member list of each store. */
+const memberLists = new WeakMap<EtcdReader, readonly ClusterMember[]>();
+
+type ResolvedAddress = ReturnType<EtcdReader['memberAccess']['resolve']>;
+
+/**
+ * The maximum number of advertised addresses per member to dial: one inside the network of the cluster, and one
+ * outside. A server can advertise any address that this machine reaches.
+ */
+const maxAddresses = 2;
+const maxListedAddresses = 8;
+const tooManyAddresses: ResolvedAddress = { reason: 'tooManyAddresses' };
+const maxUrlCharacters = 300;
+
+/**
+ * Returns why an address was not dialed. An address that is avoided for security or to limit connections may well be
+ * correct, so this is reported only if the member was not found at a different address.
+ */
+function whyNotAsked(reason: UnusableAddress, answer: EndpointAnswer | undefined): Fact<bigint> | undefined {
+  const isAvoided = reason === 'unverifiedAddress' || reason === 'tooManyAddresses';
+  return isAvoided && answer ? undefined : notAsked(reason);
+}
+
+/** A member publishes its name and client URLs when it starts for the first time. */
+function hasStarted({ name, clientUrls }: ClusterMember): boolean {
+  return name !== '' || clientUrls.length > 0;
+}
+
+function roleOf({ isLearner, leader, header }: MemberStatus): MemberRole {
+  if (isLearner) {
+    return 'learner';
+  }
+  return leader === header.memberId ? 'leader' : 'follower';
+}

@@ -1,0 +1,126 @@
+/** Finds webhooks that the API server must call, but whose Services lead nowhere. */
+
+import { bytesFromText } from '../../../base/bytes';
+import { yieldIfDue } from '../../../base/concurrency';
+import type { CallOptions } from '../../../base/keyValue';
+import { readKey } from '../../../keyspace/keyReads';
+import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
+import { walkValues } from '../../../keyspace/walkKeys';
+import { decodeValue } from '../../../kubernetes/decodeValue';
+import { type JsonValue, listAt, objectAt, objectsAt, textAt } from '../../../kubernetes/json';
+
+/** All texts are from the cluster. */
+export interface DeadWebhook {
+  /** The resource and the name of the object that registers it, as kubectl takes them. */
+  readonly resource: string;
+  readonly name: string;
+  /** `NAMESPACE/NAME`. */
+  readonly service: string;
+  /** As an APIService names it. */
+  readonly reason: 'ServiceNotFound' | 'MissingEndpoints';
+}
+
+export interface WebhookFacts {
+  readonly dead: readonly DeadWebhook[];
+  /**
+   * The names of the objects that require a webhook at a URL. Only the API server can try it: etcdscope never connects
+   * there.
+   */
+  readonly byUrl: readonly string[];
+  /** False if a limit ended the search. */
+  readonly isWhole: boolean;
+}
+
+const directories = [
+  'validatingwebhookconfigurations',
+  'mutatingwebhookconfigurations',
+  'apiextensions.k8s.io/customresourcedefinitions',
+];
+/** A cluster can have a thousand definitions of up to a megabyte. */
+const maxBytes = 32 * 1024 * 1024;
+const maxServices = 50;
+const maxFound = 20;
+const maxCharacters = 253;
+
+/**
+ * Returns up to 20 of them. That there are none proves nothing, because a Service with endpoints can fail too.
+ * @param registry The prefix of an API server, with a trailing slash.
+ * @throws what the reader throws.
+ */
+export async function deadWebhooks(
+  reader: KeyspaceReader,
+  registry: string,
+  options: CallOptions,
+): Promise<WebhookFacts> {
+  const reasons = new Map<string, DeadWebhook['reason'] | undefined>();
+  const found: DeadWebhook[] = [];
+  const byUrl: string[] = [];
+  const inspectObject = async (resource: string, object: JsonValue | undefined) => {
+    const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
+    const clients = requiredClients(object);
+    if (byUrl.length < maxFound && clients.some(client => textAt(client, 'url'))) {
+      byUrl.push(name);
+    }
+    for (const service of servicesOf(clients)) {
+      if (!reasons.has(service) && reasons.size < maxServices) {
+        reasons.set(service, await whyUnreachable(reader, registry, service, options));
+      }
+      const reason = reasons.get(service);
+      if (reason) {
+        found.push({ resource, name, service, reason });
+      }
+    }
+  };
+  let bytes = 0;
+  for (const directory of directories) {
+    const resource = directory.split('/').at(-1) ?? '';
+    for await (const { keyValues } of walkValues(reader, [bytesFromText(`${registry}${directory}/`)], options)) {
+      for (const { key, value } of keyValues) {
+        await yieldIfDue();
+        bytes += value.length;
+        await inspectObject(resource, decodeValue(key, value).object);
+        if (bytes > maxBytes || found.length >= maxFound) {
+          return { dead: found.slice(0, maxFound), byUrl, isWhole: false };
+        }
+      }
+    }
+  }
+  return { dead: found, byUrl, isWhole: reasons.size < maxServices };
+}
+
+function requiredClients(object: JsonValue | undefined): readonly (JsonValue | undefined)[] {
+  const conversion = listAt(object, 'spec', 'versions').length > 1 ? objectAt(object, 'spec', 'conversion') : {};
+  return [
+    ...objectsAt(object, 'webhooks')
+      .filter(hook => hook.failurePolicy === 'Fail' && listAt(hook, 'rules').length > 0)
+      .map(hook => hook.clientConfig),
+    // Definitions are stored as v1beta1, which has the first of these fields.
+    conversion.webhookClientConfig,
+    objectAt(conversion, 'webhook').clientConfig,
+  ];
+}
+
+function servicesOf(clients: readonly (JsonValue | undefined)[]): ReadonlySet<string> {
+  const names = clients.map(client =>
+    ['namespace', 'name'].map(field => textAt(client, 'service', field)?.slice(0, maxCharacters)),
+  );
+  return new Set(names.filter(parts => parts.every(Boolean)).map(parts => parts.join('/')));
+}
+
+async function whyUnreachable(
+  reader: KeyspaceReader,
+  registry: string,
+  service: string,
+  options: CallOptions,
+): Promise<DeadWebhook['reason'] | undefined> {
+  const read = (directory: string) =>
+    readKey(reader, bytesFromText(`${registry}services/${directory}/${service}`), options);
+  const [specification, endpoints] = await Promise.all([read('specs'), read('endpoints')]);
+  if (!specification) {
+    return 'ServiceNotFound';
+  }
+  const object = endpoints && decodeValue(endpoints.key, endpoints.value).object;
+  return object && objectsAt(object, 'subsets').every(subset => listAt(subset, 'addresses').length === 0)
+    ? 'MissingEndpoints'
+    : undefined;
+}

@@ -1,0 +1,18 @@
+/** The entry point of a `ValueThread`. It is bundled to dist/valuesThread.mjs. */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { cellsTask, type PackedBatch, type ThreadSetup, unpackValues, type ValueTask } from '../../valueTasks';
+import { leftoversTask } from '../leftovers/objectFacts';
+
+const tasks: readonly ValueTask<unknown, unknown>[] = [leftoversTask, cellsTask];
+
+const { order, memory }: ThreadSetup = workerData;
+const task = tasks.find(({ name }) => name === order.name);
+if (!task) {
+  throw new Error(`There is no task ${order.name}.`);
+}
+const work = task.prepare(order.settings);
+
+parentPort?.on('message', (batch: PackedBatch) => {
+  parentPort?.postMessage(unpackValues(memory, batch).map(stored => work(stored)));
+});

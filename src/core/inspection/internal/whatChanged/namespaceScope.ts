@@ -1,0 +1,88 @@
+/** The part of a cluster that a question about one object reads: some namespaces, and all that is cluster-wide. */
+
+import { bytesFromText, compareBytes, textFromBytes } from '../../../base/bytes';
+import { type CallOptions, prefixRange } from '../../../base/keyValue';
+import type { KeyspaceReader, Span } from '../../../keyspace/keyspaceReader';
+import { clippedTo, readTogether, unitedSpans } from '../../../keyspace/readableKeyspace';
+import { describeRegistryKey, knownResources } from '../../../kubernetes/registryPath';
+
+/** The objects of further definitions are read in all namespaces. */
+const maxDefinitions = 2000;
+
+/** What every question needs of other namespaces, by the directory of a resource. */
+const alwaysRead = new Map([
+  // They date the changes.
+  ['leases', 'kube-node-lease'],
+  // It has the Events of cluster-wide objects.
+  ['events', 'default'],
+]);
+
+/** The directory of a resource whose objects are in namespaces. */
+export interface NamespacedDirectory {
+  readonly registry: string;
+  /** Such as `pods` or `cert-manager.io/certificates`. */
+  readonly path: string;
+}
+
+/**
+ * Returns those of Kubernetes, and those of the custom resources that have objects.
+ * @throws any error of the reader.
+ */
+export async function findNamespacedDirectories(
+  reader: KeyspaceReader,
+  registry: string,
+  options: CallOptions,
+): Promise<readonly NamespacedDirectory[]> {
+  const builtIn = [...knownResources].filter(([, { isNamespaced }]) => isNamespaced).map(([path]) => path);
+  const definitions = `${registry}/apiextensions.k8s.io/customresourcedefinitions/`;
+  const listing = { ...prefixRange(bytesFromText(definitions)), keysOnly: true, limit: maxDefinitions };
+  const { keyValues } = await reader.range(listing, options);
+  const custom = keyValues.flatMap(({ key }) => {
+    const [, resource, group] =
+      /^([a-z\d-]+)\.([a-z\d.-]+)$/.exec(textFromBytes(key)?.slice(definitions.length) ?? '') ?? [];
+    return resource === undefined ? [] : [`${group}/${resource}`];
+  });
+  // A key shows the scope of its resource, and is much smaller than the definition.
+  const peeks = custom.map(path => ({
+    ...prefixRange(bytesFromText(`${registry}/${path}/`)),
+    keysOnly: true,
+    limit: 1,
+  }));
+  const firstKeys = (await readTogether(reader, peeks, options)).map(result => result.keyValues[0]?.key);
+  const namespaced = custom.filter((_, index) => {
+    const key = firstKeys[index];
+    return key && describeRegistryKey(key, reader.etcdPrefixes)?.namespace !== undefined;
+  });
+  return [...new Set([...builtIn, ...namespaced])].map(path => ({ registry, path }));
+}
+
+/** Returns all keys of the registries except those of other namespaces: disjoint, and in key order. */
+export function spansOfNamespaces(
+  registries: readonly string[],
+  directories: readonly NamespacedDirectory[],
+  namespaces: readonly string[],
+): readonly Span[] {
+  const spanOf = (prefix: string) => prefixRange(bytesFromText(`${prefix}/`));
+  const skipped = unitedSpans([
+    ...directories.map(({ registry, path }) => spanOf(`${registry}/${path}`)),
+    ...registries.map(registry => spanOf(`${registry}/namespaces`)),
+  ]);
+  const clusterWide = unitedSpans(registries.map(spanOf)).flatMap(whole => listGaps(whole, skipped));
+  const ofNamespaces = directories.flatMap(({ registry, path }) => {
+    const names = [...namespaces, ...[alwaysRead.get(path) ?? []].flat()];
+    return names.map(name => spanOf(`${registry}/${path}/${name}`));
+  });
+  const ownKeys = registries.flatMap(registry =>
+    namespaces.map(name => bytesFromText(`${registry}/namespaces/${name}`)),
+  );
+  return unitedSpans([...clusterWide, ...ofNamespaces, ...ownKeys.map(key => ({ key }))]);
+}
+
+/** Returns the parts of a span between ascending parts of it. */
+function listGaps(whole: Span, parts: readonly Span[]): readonly Span[] {
+  const inside = clippedTo(parts, whole);
+  const starts = [whole.key, ...inside.map(({ rangeEnd }) => rangeEnd)];
+  return starts
+    .map((key, index) => ({ key, rangeEnd: inside[index]?.key ?? whole.rangeEnd }))
+    .filter(({ key, rangeEnd }) => compareBytes(key, rangeEnd) < 0);
+}

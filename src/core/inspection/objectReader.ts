@@ -1,0 +1,91 @@
+import { LRUCache } from 'lru-cache';
+import { bytesFromText } from '../base/bytes';
+import { yieldIfDue } from '../base/concurrency';
+import { hasCode } from '../base/errors';
+import { type KeyValue, prefixRange, type RangeRequest } from '../base/keyValue';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import type { JsonObject, JsonValue } from '../kubernetes/json';
+import { matchesSelector } from '../kubernetes/objectKinds';
+import type { FieldSelection } from '../kubernetes/schema';
+import type { Sample } from './internal/whatChanged/timelineFacts';
+import { objectIn, podLabelsOf } from './internal/whatChanged/writtenObject';
+
+/** A report can need thousands of objects, and each takes a round trip. */
+export const objectsAtOnce = 16;
+const maxListed = 500;
+/** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
+const maxGeneratedName = 58;
+
+/**
+ * Reads the objects around a problem. What is compacted or not permitted is treated as unknown, because the timeline is
+ * of use without it.
+ */
+export class ObjectReader {
+  /** The newest revision that could not be read because of a compaction; 0n if there is none. */
+  compacted = 0n;
+  private readonly lists = new LRUCache<string, Promise<readonly (JsonObject | undefined)[]>>({ max: 20 });
+
+  constructor(
+    private readonly reader: KeyspaceReader,
+    private readonly signal: AbortSignal | undefined,
+  ) {}
+
+  /** Returns `null` if the key does not exist, and undefined if it cannot be read as an object. */
+  async read({ key, revision }: Sample, fields?: FieldSelection): Promise<JsonObject | null | undefined> {
+    const values = await this.values({ key, revision });
+    return values?.length === 0 ? null : objectIn(values?.[0]?.value, fields);
+  }
+
+  async keyValue({ key, revision }: Sample): Promise<KeyValue | undefined> {
+    return (await this.values({ key, revision }))?.[0];
+  }
+
+  /** Returns the first 500 objects with a prefix. */
+  async list(prefix: string, revision: bigint): Promise<readonly JsonObject[]> {
+    return (await this.entries(prefix, revision)).filter(each => each !== undefined);
+  }
+
+  /**
+   * Returns the Pods that match a selector. In a namespace with too many, it checks those that begin with the name of
+   * their workload.
+   */
+  async pods(
+    { registry, namespace, name = '' }: Record<'registry' | 'namespace' | 'name', string | undefined>,
+    selectors: readonly (JsonValue | undefined)[],
+    revision: bigint,
+  ): Promise<{ readonly pods: readonly JsonObject[]; readonly isComplete: boolean }> {
+    const prefix = `${registry}/pods/${namespace}/`;
+    const entries = await this.entries(prefix, revision);
+    const isCut = entries.length === maxListed;
+    const all = await this.list(isCut ? prefix + name.slice(0, maxGeneratedName) : prefix, revision);
+    const isComplete = !isCut && all.length === entries.length;
+    return { pods: all.filter(pod => selectors.some(each => matchesSelector(each, podLabelsOf(pod)))), isComplete };
+  }
+
+  /** Returns undefined in the place of a value that is not an object. */
+  private async entries(prefix: string, revision: bigint): Promise<readonly (JsonObject | undefined)[]> {
+    const id = `${revision} ${prefix}`;
+    const request = { ...prefixRange(bytesFromText(prefix)), revision, limit: maxListed };
+    const entries =
+      this.lists.get(id) ?? this.values(request).then((found = []) => found.map(({ value }) => objectIn(value)));
+    this.lists.set(id, entries);
+    return entries;
+  }
+
+  private async values(request: RangeRequest): Promise<readonly KeyValue[] | undefined> {
+    await yieldIfDue();
+    try {
+      return (await this.reader.range(request, { signal: this.signal })).keyValues;
+    } catch (error) {
+      const { revision = 0n } = request;
+      if (hasCode(error, 'revision.compacted') && revision > this.compacted) {
+        this.compacted = revision;
+      }
+
+      if (hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+}

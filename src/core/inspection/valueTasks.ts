@@ -1,0 +1,239 @@
+/** What other threads do with values, such as making the cells that kubectl prints. */
+
+import type { KeyValue } from '../base/keyValue';
+import { copiedText } from '../base/memory';
+import { visible } from '../base/safeText';
+import { keyText } from '../keyspace/keyText';
+import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { concealValue } from '../kubernetes/concealValue';
+import type { DecodedValue } from '../kubernetes/decodedValue';
+import { corruptedAt } from '../kubernetes/decodeValue';
+import { type JsonObject, type JsonValue, objectAt } from '../kubernetes/json';
+import { ageTable, decodeForTable, findBuiltInTable, readCustomTable, summarizeRow } from '../kubernetes/kubectlTables';
+import { describeRegistryKey, type EtcdPrefixes } from '../kubernetes/registryPath';
+import { isSecretName } from '../kubernetes/secretNames';
+import { shownMessage } from '../kubernetes/shownValue';
+import type { Cell, LayoutColumn, ObjectHealth, TableLayout, TableWidth } from '../kubernetes/tableLayout';
+
+// What a thread does with values, and how they reach it: in memory that it shares with the caller.
+
+export type TaskValue = Pick<KeyValue, 'key' | 'value' | 'lease'>;
+
+/**
+ * Work on single values that are not encrypted at rest. Each task is listed in `valuesWorker.ts`. Its settings and its
+ * results are cloned between threads, so they must be plain data.
+ */
+export interface ValueTask<Settings, Result> {
+  readonly name: string;
+  /**
+   * Returns a function whose result depends only on its argument. The result must not keep the bytes of the key or the
+   * value.
+   */
+  prepare(settings: Settings): (stored: TaskValue) => Result;
+}
+
+/** A task with its settings. */
+export interface TaskOrder<Result> {
+  readonly name: string;
+  readonly settings: unknown;
+  /** Only for the compiler. */
+  readonly result?: Result;
+}
+
+export function orderTask<Settings, Result>(
+  { name }: ValueTask<Settings, Result>,
+  settings: Settings,
+): TaskOrder<Result> {
+  return { name, settings };
+}
+
+/** The `workerData` of a thread. */
+export interface ThreadSetup {
+  readonly order: TaskOrder<unknown>;
+  readonly memory: SharedArrayBuffer;
+}
+
+/** Where a batch is in the shared memory. The thread answers with one result for each of its values. */
+export interface PackedBatch {
+  readonly start: number;
+  readonly count: number;
+}
+
+/** The lengths of the key and the value, and the lease. */
+const headerBytes = 16;
+
+export function packedSize({ key, value }: TaskValue): number {
+  return headerBytes + key.length + value.length;
+}
+
+/** The memory must have room for the {@link packedSize} of all values. */
+export function packValues(memory: SharedArrayBuffer, start: number, values: readonly TaskValue[]): PackedBatch {
+  const bytes = Buffer.from(memory);
+  const view = new DataView(memory);
+  let at = start;
+  for (const { key, value, lease } of values) {
+    view.setUint32(at, key.length);
+    view.setUint32(at + 4, value.length);
+    view.setBigInt64(at + 8, lease);
+    bytes.set(key, at + headerBytes);
+    at += headerBytes + key.length;
+    // V8 copies into shared memory byte by byte unless both sides are aligned, and `fill` does not.
+    bytes.fill(value.length > 0 ? value : 0, at, at + value.length);
+    at += value.length;
+  }
+  return { start, count: values.length };
+}
+
+export function unpackValues(memory: SharedArrayBuffer, { start, count }: PackedBatch): readonly TaskValue[] {
+  const view = new DataView(memory);
+  const values: TaskValue[] = [];
+  for (let at = start; values.length < count; ) {
+    const key = new Uint8Array(memory, at + headerBytes, view.getUint32(at));
+    const value = new Uint8Array(memory, key.byteOffset + key.length, view.getUint32(at + 4));
+    values.push({ key, value, lease: view.getBigInt64(at + 8) });
+    at = value.byteOffset + value.length;
+  }
+  return values;
+}
+
+// Makes the cells that kubectl prints for a stored object.
+
+/** What a table keeps of an object. Its texts have no control characters, except for the labels. */
+export interface ObjectCells {
+  /** Empty if the object has none, or if the directory is that of one namespace. */
+  readonly namespace: string;
+  readonly name: string;
+  /** One for each column. */
+  readonly cells: readonly Cell[];
+  /** If the object is unreadable, its first cell says so. */
+  readonly health: ObjectHealth | 'unreadable';
+  /**
+   * For `matchesSelector`. They are hostile text. Undefined if the object is unreadable, or if they were not requested.
+   */
+  readonly labels: JsonObject | undefined;
+}
+
+/** What is not requested is not decoded. */
+export interface CellSettings {
+  /** Has the objects of one resource, in all namespaces or in one. */
+  readonly directory: Uint8Array;
+  readonly etcdPrefixes: EtcdPrefixes;
+  /** The CustomResourceDefinition, for a resource without a built-in table. */
+  readonly definition: JsonValue | undefined;
+  readonly width: TableWidth;
+  readonly withLabels: boolean;
+  /** True for names such as `deployment.apps/web`. */
+  readonly namesKind: boolean;
+  /**
+   * True to hide credentials in the columns of custom resources and in the messages of Events, which kubectl would
+   * print.
+   */
+  readonly hidesSecrets: boolean;
+}
+
+export interface CellMaker {
+  /** Those after NAMESPACE and NAME. */
+  readonly columns: readonly LayoutColumn[];
+  /** True for Events, whose names say nothing. */
+  readonly hidesName: boolean;
+  /** Takes a key below the directory. @param value Undefined if the source lacks it. */
+  makeCells(key: Uint8Array, value: Uint8Array | undefined): ObjectCells;
+}
+
+/** The message of an Event has up to 1 KiB. */
+const maxCellLength = 1024;
+
+export const cellsTask: ValueTask<CellSettings, ObjectCells> = {
+  name: 'cells',
+  prepare(settings) {
+    const { makeCells } = createCellMaker(settings);
+    return ({ key, value }: TaskValue) => makeCells(key, value);
+  },
+};
+
+export function createCellMaker(settings: CellSettings): CellMaker {
+  const { directory, etcdPrefixes, withLabels, namesKind, hidesSecrets } = settings;
+  const layout = chooseLayout(settings);
+  const fields = withLabels ? layout.fields.with('metadata.labels') : layout.fields;
+  const directoryText = keyText(directory);
+  const what = describeRegistryKey(directory, etcdPrefixes)?.what;
+  const hidesMessages = hidesSecrets && what === 'event';
+  const hidesFields = hidesSecrets && what === 'customResource';
+  const messageColumn = hidesMessages ? layout.columns.findIndex(({ title }) => title === 'MESSAGE') : -1;
+  // A column SECRET usually has the name of one.
+  const isSecretColumn = layout.columns.map(
+    ({ title }) => hidesFields && isSecretName(title.toLowerCase()) && !title.includes('SECRET'),
+  );
+  // The texts of a decoded object are slices of its value, which a row must not keep in memory.
+  const cleanCell = (cell: Cell, column: number) => {
+    if (typeof cell !== 'string') {
+      return cell;
+    }
+    if (isSecretColumn[column] && cell !== '') {
+      return '…';
+    }
+    return copiedText(cleanText(column === messageColumn ? shownMessage(cell.slice(0, 4 * maxCellLength), []) : cell));
+  };
+  return {
+    columns: layout.columns.map(({ title, isWide }) => ({ title: cleanText(title), isWide })),
+    hidesName: layout.hidesName ?? false,
+    makeCells(key, value) {
+      const path = keyText(key).slice(directoryText.length);
+      const slash = path.indexOf('/');
+      const namespace = slash < 0 ? '' : cleanText(path.slice(0, slash));
+      const name = path.slice(slash + 1);
+      if (value === undefined) {
+        return markUnreadable(layout, namespace, name, '<unreadable>');
+      }
+      // A definition can name any field as a column.
+      const needsConcealing = hidesFields && !isEncryptedAtRest(value);
+      const shown = needsConcealing ? concealValue(key, value, etcdPrefixes, { replacement: () => '…' }) : value;
+      const decoded = decodeForTable(fields, shown);
+      const { object, format } = decoded;
+      if (object === undefined || corruptedAt(decoded) !== undefined) {
+        return markUnreadable(layout, namespace, name, format === 'encrypted' ? '<encrypted>' : '<unreadable>');
+      }
+      const { cells, health = 'neutral' } = summarizeRow(layout, object);
+      return {
+        namespace,
+        name: cleanText(namesKind ? `${nameKind(decoded)}/${name}` : name),
+        cells: cells.map(cleanCell),
+        health,
+        labels: withLabels ? copyLabels(object) : undefined,
+      };
+    },
+  };
+}
+
+function chooseLayout({ directory, etcdPrefixes, definition, width }: CellSettings): TableLayout {
+  const described = describeRegistryKey(directory, etcdPrefixes);
+  if (!described) {
+    return ageTable[width];
+  }
+  return findBuiltInTable(described)?.[width] ?? readCustomTable(definition, width);
+}
+
+function copyLabels(object: JsonValue): JsonObject {
+  const labels = Object.entries(objectAt(object, 'metadata', 'labels'));
+  return Object.fromEntries(labels.map(([name, value]) => [name, typeof value === 'string' ? copiedText(value) : '']));
+}
+
+function markUnreadable(layout: TableLayout, namespace: string, name: string, mark: string): ObjectCells {
+  const first = cleanText(layout.hidesName ? `${mark} ${name}` : mark);
+  const cells = layout.columns.map((_, column) => (column === 0 ? first : ''));
+  return { namespace, name: cleanText(name), cells, health: 'unreadable', labels: undefined };
+}
+
+/** Returns `pod` or `deployment.apps`. */
+function nameKind({ apiVersion = '', kind = '' }: DecodedValue): string {
+  return [kind.toLowerCase(), ...apiVersion.split('/').slice(0, -1)].join('.');
+}
+
+/** As in kubectl, a cell ends with its first line. */
+function cleanText(text: string): string {
+  if (text.length <= maxCellLength && /^[ -~]*$/.test(text)) {
+    return text;
+  }
+  const [line = ''] = text.slice(0, maxCellLength).split(/[\f\n\r]/, 1);
+  return visible(line) + (line.length < text.length ? '...' : '');
+}

@@ -1,0 +1,458 @@
+/** The fields and lines in which two values differ. */
+
+import { diffArrays } from 'diff';
+import { SecretCopies } from './concealValue';
+import { identityOf, matchElements } from './internal/encode/matchElements';
+import { isSecretField, secretElements, wordsBefore } from './internal/secrets/secretFields';
+import { childOf, equalJson, isJsonList, isJsonObject, type JsonObject, type JsonValue } from './json';
+import { credentialsIn, isSecretObject } from './secretNames';
+import {
+  hidesValues,
+  namesSecret,
+  type ChangePath as Path,
+  type PathPart,
+  shownPair,
+  shownPathText,
+  shownValue,
+} from './shownValue';
+
+/** A field that changed. */
+export interface FieldChange {
+  /** Such as `spec.replicas` or `status.conditions[Ready].status`. */
+  readonly path: string;
+  /** The changed line of a multi-line string, counted from 1. */
+  readonly line?: number;
+  readonly what: 'added' | 'removed' | 'changed';
+  /** Present only if the value may be shown and is short enough. */
+  readonly before?: string;
+  readonly after?: string;
+  /** The manager that owns the field now, if that was asked for. A removed field has none. */
+  readonly manager?: string;
+}
+
+/**
+ * The work that is left to match lines that moved, in pairs of lines: enough for 400 changed lines of each text. Texts
+ * for which it is not enough are compared line by line. All texts of an object share it, because there can be
+ * thousands.
+ */
+export interface MatchingBudget {
+  pairs: number;
+}
+
+function newMatchingBudget(): MatchingBudget {
+  return { pairs: 400 * 400 };
+}
+
+interface LineChange {
+  /** Counted from 1, in the text after the change. For a removed line, in the text before the change. */
+  readonly line: number;
+  readonly before?: string;
+  readonly after?: string;
+}
+
+/** Returns true if a text has more than one line. */
+export function hasLines(text: string): boolean {
+  return text.slice(0, -1).includes('\n');
+}
+
+/**
+ * Returns the lines that differ between two texts, each as a function that describes it. If a text names a secret,
+ * their content is omitted.
+ */
+export function changedLines(
+  before: string,
+  after: string,
+  budget = newMatchingBudget(),
+): readonly (() => Omit<FieldChange, 'path'>)[] {
+  const isHidden = namesSecret(before) || namesSecret(after);
+  return compareLines(before, after, budget).map(change => () => ({
+    line: change.line,
+    what: classifyChange(change.before, change.after),
+    ...(!isHidden && shownPair(...withoutIndentation(change))),
+  }));
+}
+
+function classifyChange(before: unknown, after: unknown): FieldChange['what'] {
+  if (before === undefined) {
+    return 'added';
+  }
+  return after === undefined ? 'removed' : 'changed';
+}
+
+/** Returns both lines without their common leading whitespace. */
+function withoutIndentation({ before, after }: LineChange): [string | undefined, string | undefined] {
+  const [one = '', other = one] = [before, after].filter(line => line !== undefined);
+  let indentation = 0;
+  while (/\s/.test(one.charAt(indentation)) && one[indentation] === other[indentation]) {
+    indentation++;
+  }
+  return [before?.slice(indentation), after?.slice(indentation)];
+}
+
+/** Removes the line break at the end of both texts. If only one text has it, it is a difference and stays. */
+export function withoutLastBreaks(before: string, after: string): readonly [string, string] {
+  return before.endsWith('\n') && after.endsWith('\n') ? [before.slice(0, -1), after.slice(0, -1)] : [before, after];
+}
+
+function compareLines(before: string, after: string, budget: MatchingBudget): readonly LineChange[] {
+  const [old = [], fresh = []] = withoutLastBreaks(before, after).map(text => text.split('\n'));
+  let first = 0;
+  while (first < old.length && first < fresh.length && old[first] === fresh[first]) {
+    first++;
+  }
+  let last = 0;
+  while (last < Math.min(old.length, fresh.length) - first && old.at(-1 - last) === fresh.at(-1 - last)) {
+    last++;
+  }
+  const changedOld = old.slice(first, old.length - last);
+  const changedFresh = fresh.slice(first, fresh.length - last);
+  return changesBetween(changedOld, changedFresh, unchangedLines(changedOld, changedFresh, budget), first + 1);
+}
+
+/**
+ * @param unchanged pairs of indices of equal lines.
+ * @param start number of the first line in both texts.
+ */
+function changesBetween(
+  old: readonly string[],
+  fresh: readonly string[],
+  unchanged: readonly (readonly [number, number])[],
+  start: number,
+): readonly LineChange[] {
+  const changes: LineChange[] = [];
+  let from = 0;
+  let to = 0;
+  for (const [oldEnd, freshEnd] of [...unchanged, [old.length, fresh.length] as const]) {
+    while (from < oldEnd || to < freshEnd) {
+      const before = from < oldEnd ? old[from++] : undefined;
+      const after = to < freshEnd ? fresh[to++] : undefined;
+      if (before !== after) {
+        const line = start + (after === undefined ? from : to) - 1;
+        changes.push({ line, ...(before !== undefined && { before }), ...(after !== undefined && { after }) });
+      }
+    }
+    from++;
+    to++;
+  }
+  return changes;
+}
+
+/** Returns the longest common subsequence of the lines, as pairs of indices. */
+function unchangedLines(
+  old: readonly string[],
+  fresh: readonly string[],
+  budget: MatchingBudget,
+): readonly (readonly [number, number])[] {
+  const pairsOfLines = old.length * fresh.length;
+  if (pairsOfLines === 0 || pairsOfLines > budget.pairs) {
+    return [];
+  }
+  budget.pairs -= pairsOfLines;
+  const pairs: [number, number][] = [];
+  let oldIndex = 0;
+  let freshIndex = 0;
+  for (const { added, removed, count } of diffArrays([...old], [...fresh])) {
+    if (added) {
+      freshIndex += count;
+    } else if (removed) {
+      oldIndex += count;
+    } else {
+      for (let line = 0; line < count; line++) {
+        pairs.push([oldIndex++, freshIndex++]);
+      }
+    }
+  }
+  return pairs;
+}
+
+/** The fields that differ between two states of an object. */
+export interface FieldChanges {
+  /** The most informative fields first. */
+  readonly fields: readonly FieldChange[];
+  /** Number of changed fields that are not listed. */
+  readonly omitted: number;
+}
+
+export interface ComparedFields extends FieldChanges {
+  /** The position of each of the fields. */
+  readonly places: readonly { readonly path: Path; readonly what: FieldChange['what'] }[];
+}
+
+export interface ComparedObjects {
+  readonly before: JsonObject;
+  readonly after: JsonObject;
+  /** True if the object is a Secret, whose data must not be shown. */
+  readonly isSecret: boolean;
+  /** True if no value may be shown, not even as the name of a list element. */
+  readonly hidesAll?: boolean;
+  /** Maximum number of fields to list. */
+  readonly max: number;
+}
+
+/** Maximum number of changed fields to collect. The others are only counted. */
+const maxCollected = 500;
+/** The characters of a changed text in which credentials are searched, to hide their copies. */
+const maxSearched = 4096;
+/** Depth below which a change is reported as a whole. Kubernetes' own objects are not that deep. */
+const maxDepth = 24;
+/** Maximum number of list elements that are matched by identity. Longer lists are compared by index. */
+const maxMatched = 400;
+/**
+ * Maximum number of lists around a list whose elements are matched by identity, which reads all of them again. Elements
+ * of deeper lists, such as the values of a selector, are compared by index.
+ */
+const maxListsAround = 1;
+
+interface FoundChange extends FieldChange {
+  readonly parts: Path;
+  readonly rank: number;
+}
+
+interface Walk {
+  readonly found: FoundChange[];
+  omitted: number;
+  /** The length of the path to the Secret that is being compared, on its own or in a list; undefined outside of one. */
+  secretDepth: number | undefined;
+  /** True within an object that is secret as a whole. */
+  hidesAll: boolean;
+  /** Within the arguments of a command, the program. */
+  program: readonly JsonValue[];
+  /** The values that were not shown. */
+  readonly hidden: SecretCopies;
+  readonly budget: MatchingBudget;
+}
+
+/**
+ * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so an
+ * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes
+ * with everything else.
+ */
+export function compareObjects({ before, after, isSecret, hidesAll = false, max }: ComparedObjects): ComparedFields {
+  const walk: Walk = {
+    found: [],
+    omitted: 0,
+    secretDepth: isSecret ? 0 : undefined,
+    hidesAll,
+    program: [],
+    hidden: new SecretCopies(),
+    budget: newMatchingBudget(),
+  };
+  compareMembers(walk, [], before, after);
+  const ordered = [...walk.found].sort((a, b) => a.rank - b.rank);
+  return {
+    fields: ordered.slice(0, max).map(({ rank: _rank, parts: _parts, ...field }) => withoutCopies(field, walk.hidden)),
+    omitted: walk.omitted + Math.max(0, ordered.length - max),
+    places: ordered
+      .slice(0, max)
+      .map(({ parts, line, what }) => ({ path: parts, what: line === undefined ? what : 'changed' })),
+  };
+}
+
+/** Maps that appear with their first entry and disappear with their last one. The entry is the news. */
+const smallMaps: ReadonlySet<unknown> = new Set(['annotations', 'labels', 'nodeSelector']);
+
+function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
+  const only = (before === undefined) === (after === undefined) ? undefined : (before ?? after);
+  if (isJsonObject(only) && Object.keys(only).length > 0 && smallMaps.has(path.at(-1)) && path.length < maxDepth) {
+    compareMembers(walk, path, before === undefined ? {} : only, after === undefined ? {} : only);
+  } else if (before === undefined && Array.isArray(only) && only.length > 0 && path.at(-1) === 'env') {
+    compareElements(walk, path, [], only);
+  } else if (before === undefined && isJsonObject(only) && typeof only.value === 'string' && path.at(-2) === 'env') {
+    // Programs have too many ways to join a user and a password, so only a single word is shown.
+    const isSecret = () => /[^\w.-]/.test(`${only.value}`) || isSecretField(only, 'value', true);
+    compareChild(walk, path, undefined, only.value, isSecret);
+  } else if (before === undefined || after === undefined) {
+    report(walk, path, before, after);
+  } else if (isManagedFields(path)) {
+    return;
+  } else if (path.length < maxDepth && isJsonObject(before) && isJsonObject(after)) {
+    compareMembers(walk, path, before, after);
+  } else if (path.length < maxDepth && isJsonList(before) && isJsonList(after)) {
+    compareElements(walk, path, before, after);
+  } else {
+    report(walk, path, before, after);
+  }
+}
+
+/** Like {@link compare}, for a field or an element that its neighbors can mark as secret. */
+function compareChild(
+  walk: Walk,
+  path: Path,
+  before: JsonValue | undefined,
+  after: JsonValue | undefined,
+  isSecret: () => boolean,
+): void {
+  const { hidesAll } = walk;
+  // Searching a value for credentials takes much longer than comparing it.
+  if (before !== after && !equalJson(before, after)) {
+    walk.hidesAll ||= isSecret();
+    compare(walk, path, before, after);
+    walk.hidesAll = hidesAll;
+  }
+}
+
+function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonObject): void {
+  const { secretDepth, hidesAll } = walk;
+  // `kty` marks a JSON Web Key (RFC 7517).
+  walk.hidesAll ||= 'kty' in before || 'kty' in after;
+  if (secretDepth === undefined && [before, after].some(each => isSecretObject({ kind: each.kind, object: each }))) {
+    walk.secretDepth = path.length;
+  }
+  for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
+    const old = childOf(before, name);
+    const current = childOf(after, name);
+    if (old === current) {
+      continue;
+    }
+    const isSecret = () =>
+      [before, after].some(
+        each => Object.hasOwn(each, name) && typeof each[name] !== 'boolean' && isSecretField(each, name, true),
+      );
+    walk.program = wordsBefore(after, name);
+    compareChild(walk, [...path, name], old, current, isSecret);
+  }
+  walk.secretDepth = secretDepth;
+  walk.hidesAll = hidesAll;
+}
+
+function compareElements(walk: Walk, path: Path, before: readonly JsonValue[], after: readonly JsonValue[]): void {
+  const isLong = Math.max(before.length, after.length) > maxMatched;
+  const isDeep = path.filter(part => typeof part !== 'string').length > maxListsAround;
+  const matches =
+    isLong || isDeep
+      ? after.map((_, index) => (index < before.length ? index : undefined))
+      : matchElements(before, after);
+  const kept = new Set(matches);
+  const matched = matches.filter(match => match !== undefined);
+  // The order of init containers or of rules has a meaning. That of conditions has none.
+  if (rankOf(path) === 0 && matched.some((match, at) => match < (matched[at - 1] ?? 0))) {
+    collect(walk, path, () => ({ what: 'changed' }));
+  }
+  const wasSecret = secretElements(before, walk.program);
+  const isSecret = secretElements(after, walk.program);
+  const isHidden = walk.hidesAll || hidesValues(path, [before], walk.secretDepth);
+  const nameOf = (element: JsonValue, index: number) => (isHidden ? index : nameOfElement(element, index));
+  for (const [index, element] of before.entries()) {
+    if (!kept.has(index)) {
+      compareChild(walk, [...path, nameOf(element, index)], element, undefined, () => wasSecret(index));
+    }
+  }
+  for (const [index, element] of after.entries()) {
+    const match = matches[index];
+    const old = match === undefined ? undefined : before[match];
+    compareChild(
+      walk,
+      [...path, nameOf(element, index)],
+      old,
+      element,
+      () => isSecret(index) || (match !== undefined && wasSecret(match)),
+    );
+  }
+}
+
+function report(walk: Walk, path: Path, before: JsonValue | undefined, after: JsonValue | undefined): void {
+  if (isManagedFields(path)) {
+    return;
+  }
+  const { secretDepth } = walk;
+  const isHidden = () => walk.hidesAll || hidesValues(path, [before, after], secretDepth);
+  const texts = walk.found.length < maxCollected ? [before, after].filter(each => typeof each === 'string') : [];
+  for (const credential of texts.flatMap(text => credentialsIn(text.slice(0, maxSearched)))) {
+    walk.hidden.add(credential);
+  }
+  if (typeof before === 'string' && typeof after === 'string' && (hasLines(before) || hasLines(after)) && !isHidden()) {
+    for (const describe of changedLines(before, after, walk.budget)) {
+      collect(walk, path, describe);
+    }
+    return;
+  }
+  collect(walk, path, () => {
+    const what = classifyChange(before, after);
+    if (!isHidden()) {
+      return {
+        what,
+        ...shownPair(
+          before,
+          after,
+          path.findLast(part => typeof part === 'string'),
+        ),
+      };
+    }
+    for (const value of texts) {
+      walk.hidden.add(value);
+    }
+    return { what };
+  });
+}
+
+/** A password that is hidden in `spec` can also be in an annotation, a message or a name. */
+function withoutCopies({ before, after, ...rest }: FieldChange, hidden: SecretCopies): FieldChange {
+  const field = { ...rest, path: hidden.replace(rest.path, () => '…') };
+  const isCopy = [before, after].some(text => text !== undefined && hidden.isIn(text));
+  return isCopy ? field : { ...field, ...(before !== undefined && { before }), ...(after !== undefined && { after }) };
+}
+
+/** @param describe called only if the change is listed. */
+function collect(walk: Walk, parts: Path, describe: () => Omit<FieldChange, 'path'>): void {
+  if (walk.found.length < maxCollected) {
+    walk.found.push({ path: shownPathText(parts), ...describe(), parts, rank: rankOf(parts) });
+  } else {
+    walk.omitted++;
+  }
+}
+
+function isManagedFields(path: Path): boolean {
+  return path.length === 2 && path[0] === 'metadata' && path[1] === 'managedFields';
+}
+
+/** Timestamps and counters that change whenever something else changes. */
+const companions = new Set([
+  'generation',
+  'observedGeneration',
+  'lastTransitionTime',
+  'lastUpdateTime',
+  'lastHeartbeatTime',
+  'lastProbeTime',
+]);
+
+const fieldRank = { desiredState: 0, status: 1, metadata: 2, companion: 4 } as const;
+
+/** Returns the sort order of a field: the desired state first, then `status`, then `metadata`. Companions come last. */
+function rankOf(path: Path): number {
+  const [root] = path;
+  const last = path.at(-1);
+  if (typeof last === 'string' && companions.has(last)) {
+    return fieldRank.companion;
+  }
+  return root === 'metadata' || root === 'status' ? fieldRank[root] : fieldRank.desiredState;
+}
+
+/** Returns the value that identifies a list element if it is short and not a uid, otherwise the index. */
+export function nameOfElement(value: JsonValue, index: number): PathPart {
+  const identity = identityOf(value);
+  const element = identity === undefined || identity.name === 'uid' ? undefined : shownValue(identity.value);
+  return element === undefined ? index : { element };
+}
+
+// What the paths of changed fields mean. This module is cheap to load.
+
+/** Returns true for the path of a field that changes together with others, or that only a controller writes. */
+export function isCompanion(path: string): boolean {
+  return /^(status\b|metadata\.generation$)|last-applied-configuration|deployment\.kubernetes\.io\/revision\]|deprecated\.daemonset/.test(
+    path,
+  );
+}
+
+/**
+ * Returns true if a change only sets the annotation with which `kubectl rollout restart` replaces the Pods of a
+ * workload.
+ */
+export function isRestart(fields: readonly FieldChange[]): boolean {
+  const own = fields.filter(({ path }) => !isCompanion(path));
+  return (
+    own.length > 0 &&
+    own.every(
+      ({ path, what }) => what !== 'removed' && /^spec\.template\.metadata\.annotations\[.*restartedAt\]$/.test(path),
+    )
+  );
+}

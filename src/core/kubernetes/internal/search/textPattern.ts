@@ -1,0 +1,22 @@
+import { createContext, Script } from 'node:vm';
+
+const context = createContext({ job: undefined });
+const script = new Script('job()');
+
+/**
+ * Runs a job that uses an expression of the user, and returns undefined if it takes too long: some take years for a
+ * text of a hundred characters. Node can only stop what runs in a context of its own.
+ */
+export function withTimeLimit<Result>(job: () => Result, maxMilliseconds: number): Result | undefined {
+  context.job = job;
+  try {
+    return script.runInContext(context, { timeout: maxMilliseconds });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+      return undefined;
+    }
+    throw error;
+  } finally {
+    context.job = undefined;
+  }
+}

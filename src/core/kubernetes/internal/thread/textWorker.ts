@@ -1,0 +1,108 @@
+/**
+ * Runs in the thread that callThread.ts starts. It is bundled to dist/kubernetesThread.mjs; tests use this module
+ * directly. Other modules import only its types.
+ */
+
+import { parentPort } from 'node:worker_threads';
+import type { EtcdscopeError } from '../../../base/errors';
+import { concealFromAgent, hasSecret } from '../../concealValue';
+import type { DecodedValue } from '../../decodedValue';
+import { decodeValue } from '../../decodeValue';
+import { type EditProblem, isEditError } from '../../editError';
+import { findBrokenText } from '../../findBrokenText';
+import type { JsonObject } from '../../json';
+import { encodeMessageText, textOfMessage } from '../../messageDocument';
+import type { EtcdPrefixes } from '../../registryPath';
+import { type RenderOptions, renderJson, renderYaml } from '../../renderValue';
+import { decodeContent } from '../../unpackValue';
+import type { TextQuery, ValueQuery } from '../../valueQuery';
+import { type EditOptions, encodeEdit, encodeNew } from '../encode/encodeEdit';
+import { type EditLanguage, readNodes } from '../encode/readYamlText';
+import { packedTextsOf } from '../layers/packedTexts';
+import { readSchemaFile } from '../messages/readSchemaFile';
+import { formatJson } from '../plainJson/formatJson';
+import { mergeJson } from '../plainJson/mergeJson';
+import { writeJsonLike } from '../plainJson/writeJsonLike';
+import { findReferences } from '../references/findReferences';
+import { renderEntry } from '../render/renderEntry';
+import { matchValues } from '../search/matchValues';
+import { replacementsIn } from '../search/replaceText';
+
+/** Milliseconds for a regular expression and one text. */
+const maxMilliseconds = 2000;
+const searchLimits = { maxMilliseconds, maxParsed: Number.POSITIVE_INFINITY, maxUnpacked: 16 * 1024 * 1024 };
+
+/**
+ * Empties the fields of a content that is larger than a size in bytes: receiving them would take as long as parsing
+ * them.
+ */
+function decodeLargeContent(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+  maxWhole: number,
+): DecodedValue {
+  const decoded = decodeContent(key, value, etcdPrefixes);
+  const { object, structure, unknownFields: _, ...rest } = decoded;
+  return decoded.value.length <= maxWhole
+    ? decoded
+    : { ...rest, ...(object !== undefined && { object: {} }), ...(structure && { structure: [] }) };
+}
+
+const calls = {
+  concealFromAgent,
+  hasSecret,
+  decodeLargeContent,
+  encodeEdit: (value: Uint8Array, text: string, language: EditLanguage, options: EditOptions) =>
+    encodeEdit(decodeValue(options.key ?? value, value), text, language, options),
+  encodeMessageText,
+  encodeNew,
+  findBrokenText,
+  findReferences,
+  formatJson,
+  mergeJson,
+  writeJsonLike,
+  packedTextsOf: (values: readonly Uint8Array[]) => packedTextsOf(values),
+  // An error would lose its facts on the way.
+  readSchemaFile: (path: string) => readSchemaFile(path).catch(({ facts }: EtcdscopeError) => ({ facts })),
+  readNodes,
+  renderEntry,
+  textOfMessage,
+  validateObject: async (object: JsonObject, stored?: JsonObject, definition?: JsonObject) =>
+    (await import('../validation')).validateObject(object, stored, definition),
+  render: (value: Uint8Array, language: EditLanguage, options: RenderOptions) =>
+    (language === 'json' ? renderJson : renderYaml)(decodeValue(value, value), options),
+  matchValue: (value: Uint8Array, query: ValueQuery) => matchValues([value], query, searchLimits)[0],
+  replacementsIn: (text: string, query: TextQuery, replacement: string) =>
+    replacementsIn(text, query, replacement, maxMilliseconds),
+};
+
+export type ThreadCalls = typeof calls;
+export type CallName = keyof ThreadCalls;
+
+export interface ThreadCall {
+  readonly id: number;
+  readonly name: CallName;
+  readonly args: readonly unknown[];
+}
+
+export type ThreadAnswer = { readonly id: number } & (
+  | { readonly kind: 'done'; readonly result: unknown }
+  /** The text cannot be stored. */
+  | { readonly kind: 'refused'; readonly problems: readonly EditProblem[] }
+  | { readonly kind: 'crashed'; readonly message: string }
+);
+
+async function answer({ id, name, args }: ThreadCall): Promise<ThreadAnswer> {
+  try {
+    // The caller is callThread.ts, whose types ensure that the arguments match the function.
+    const call = calls[name] as (...args: readonly unknown[]) => unknown;
+    return { id, kind: 'done', result: await call(...args) };
+  } catch (error) {
+    return isEditError(error)
+      ? { id, kind: 'refused', problems: error.problems }
+      : { id, kind: 'crashed', message: error instanceof Error ? error.name : 'unknown' };
+  }
+}
+
+parentPort?.on('message', (call: ThreadCall) => void answer(call).then(each => parentPort?.postMessage(each)));

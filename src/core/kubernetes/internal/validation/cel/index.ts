@@ -1,0 +1,2 @@
+export { checkRules } from './checkRules';
+export { compileProblem } from './compileProblem';

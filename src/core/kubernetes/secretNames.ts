@@ -1,0 +1,435 @@
+/** Judges what is secret: by a name, by a key, or by the look of a text. */
+
+import { latin1FromBytes } from '../base/bytes';
+import type { DecodedValue } from './decodedValue';
+import { isVendorToken } from './internal/secrets/vendorTokens';
+import { type JsonValue, objectAt, textAt } from './json';
+import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
+
+// Judges by a name whether its value is secret: the name of a field, a variable, an option or a key.
+
+/** Words that mean a secret wherever they are in a name. */
+const strongWords =
+  /pass(?:wor[dt]|wd|phrase|code)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
+
+/** Words that mean a secret at the end of a name: `DB_PASS`, but not `passCount`. */
+const lastWords =
+  /^(?:(?!(?:by|com|over|under|proxy|multi|low|high)pass)[a-z]*(?:pass|pwd)|(?:db|root|bind|admin|user)?pw|auth|authorization|cookie|dsn|creds?|psk|salt|jwt|bearer|totp|keytab|keystore)$/;
+
+/** Words that can follow without changing the meaning, as in `client-key-data` or `db_pass_prod`. */
+const forms =
+  /^(?:prod|production|staging|dev|test|old|new|current|data|b|base|hash|hashed|value|pem|json|txt|hex|string|plain|encoded)$/;
+
+/** What makes a key or a code a secret. Alone, Kubernetes uses these words for labels, taints and entries. */
+const qualifiers: Readonly<Record<string, RegExp>> = {
+  key: /^(?:en(?:c|crypt(?:ion|ed)?)|decrypt(?:ion)?|crypto|cipher|sign(?:ing)?|master|client|session|licen[cs]e|account|auth|app|ssh|tls|ssl|unseal|root|(?:pre)?shared|aes|rsa|jwt|storage|deploy|admin|service|server|consumer|subscription|webhook|recovery|gossip|write|secure|security|static|priv|routing|integration|activation|certificate)$/,
+  code: /^(?:auth|authorization|device|recovery|backup|access|verification)$/,
+};
+
+/** Variables such as `STRIPE_KEY` and files such as `ca.key` are secret with any other word, except these. */
+const publicKeys = /^(?:pub|public|topology|label|sort|partition|cache|primary|annotation|taint|header)$/;
+
+/** Only the end of a longer name is split into words. */
+const maxName = 200;
+
+/** Returns true if the value of a field, a variable or an option with this name is secret. */
+export function isSecretName(name: string): boolean {
+  if (strongWords.test(name)) {
+    return true;
+  }
+  const words =
+    name
+      .slice(-maxName)
+      .replace(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/g, ' ')
+      .toLowerCase()
+      .replace(/(?<=[a-z]{3})keys?(?![a-z])/, ' $&')
+      .match(/[a-z]+/g) ?? [];
+  const end = words.findLastIndex(word => !forms.test(word));
+  const last = words[end] ?? '';
+  const before = words[end - 1];
+  // In the name of a variable, the environment can follow: `DB_PASS_PROD`.
+  if (lastWords.test(last) || /(?:^|_)(?:PASS|PWD)_|_(?:PAT|PIN|SK)$/.test(name)) {
+    return true;
+  }
+  const singular = last.replace(/s$/, '');
+  if (before === undefined || !Object.hasOwn(qualifiers, singular)) {
+    return false;
+  }
+  return qualifiers[singular]?.test(before) === true || (/_KEYS?$|\.key$/.test(name) && !publicKeys.test(before));
+}
+
+/** Returns true if a text has a word that means a secret. In a file, the value can be on any line after it. */
+export function mentionsSecret(text: string): boolean {
+  return strongWords.test(text.replace(/(?:password|token|secret|credentials|key)[_-]?file\b/gi, ''));
+}
+
+/** What a value looks like if the end of its name says that it only refers to a secret, or describes it. */
+const descriptions: readonly (readonly [name: RegExp, value: RegExp])[] = [
+  [/(?:file|path|dir)$/i, /^\.{0,2}\/[\w./-]{1,250}$/],
+  [/(?:url|uri|endpoint)$/i, /^https?:\/\/[\w.:/-]{1,250}$/],
+  [/(?:name|namespace|class|mode|existingSecret)$/i, /^[a-z][a-z\d.-]{0,252}$/],
+  [/(?:ttl|seconds|timeout|size|length|expiration|lifetime|max_?tokens)$/i, /^\d{1,10}[smhd]?$/],
+];
+
+/** Returns true for a value such as that of `POSTGRES_PASSWORD_FILE`, `secretProviderClass` or `TOKEN_TTL`. */
+export function refersToSecret(name: string, value: string): boolean {
+  return descriptions.some(([end, form]) => end.test(name.slice(-20)) && form.test(value));
+}
+
+/**
+ * Returns true if the name of a key says that its value is secret: `/shop/db/pass`, `/dex/auth_code/ID`, but not
+ * `/auth/replicas`.
+ */
+export function isSecretPath(key: Uint8Array): boolean {
+  const path = latin1FromBytes(key);
+  const [last = '', ...parents] = path
+    .slice(-maxName)
+    .split('/')
+    .filter(segment => !/^\d*$/.test(segment) && !forms.test(segment))
+    .reverse();
+  // A directory with one such word is usually the name of a service.
+  return (
+    strongWords.test(path) ||
+    isSecretName(last) ||
+    parents.some(name => /[_.-](?:key|code)s?$/i.test(name) && isSecretName(name))
+  );
+}
+
+// * Finds credentials in a text by their formats and by the names before them. Each pattern takes time in proportion to
+// the text.
+
+/** The maximum number of credentials that are returned for a text. One is enough to hide it. */
+const maxFound = 100;
+
+const privateKey = /PRIVATE KEY(?: BLOCK)?-----|PuTTY-User-Key-File|AGE-SECRET-KEY-/;
+
+/** The first group of each is the credential. */
+const formats: readonly RegExp[] = [
+  // Password hashes of crypt(5) and htpasswd, of OpenLDAP, and of PostgreSQL and Django.
+  /(\$(?:[1567y]|2[abxy]?|gy|apr1|argon2(?:id|i|d)|scrypt|pbkdf2[\w-]{0,8})\$[^\s"']{8,})/g,
+  /((?:\{S?(?:SHA\d{0,3}|MD5)\}|\bSCRAM-SHA-\d{1,3}\$|\bpbkdf2_sha\d{1,3}\$)[^\s"']{8,})/g,
+  // A JSON Web Token (RFC 7519), and the header Authorization.
+  /(?<![\w-])(eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*)/g,
+  /\b(?:Bearer|(?:Basic|bearer)(?! [a-z]+\b(?![+/=.-]\w))) ([\w+/=.-]{8,})/g,
+  // A bootstrap token of Kubernetes, which differs from the name of an Event by not being hexadecimal. A line of
+  // .netrc.
+  /(?<![\w./-])([a-z\d]{6}\.(?=[a-z]*\d)(?![\da-f]{16})[a-z\d]{16})(?![\w./-])/g,
+  /\blogin \S{1,200} password (\S+)/g,
+  // The token of k3s and RKE2.
+  /\bK10[\da-f]{0,64}::(\S{1,300})/g,
+  // Commands and statements that take a password without a word that says so.
+  /\b(?:mysql|mariadb)[\w-]{0,10} (?:[^\n]{0,200}? )?-p["']?([^\s"']{3,300})/g,
+  /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p|sqlcmd (?:[^\n]{0,200}? )?-P) ?["']?([^\s"']{3,300})/g,
+  /\b(?:mongo[a-z]{0,8}|login) (?:[^\n]{0,200}? )?-p ["']?([^\s"']{3,300})/g,
+  /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-|discovery-)?user)[ =]["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  // A command as a list, and a password with spaces.
+  /["']--user["'], ?["'][A-Za-z][\w.@-]{0,80}:([^"'\n]{1,300})/g,
+  /--password(?:["'], ?|[ =])["']([^"'\n$][^"'\n]{0,300})["']/g,
+  /\bETCDCTL_USER=["']?[\w.@-]{1,80}:([^\s"']{1,300})/g,
+  // The address of a proxy, without a scheme.
+  /(?<![\w:/.-])[\w.-]{1,80}:([^\s"':/@]{4,300})@[\w.-]{1,253}:\d{2,5}\b/g,
+  /:([^\s"':]{3,300})["']? ?\| ?chpasswd/g,
+  /\bIDENTIFIED (?:WITH \w{1,40} )?BY ["']([^"']{1,300})/gi,
+  /\bmc (?:alias set|config host add) \S{1,80} \S{1,300} \S{1,80} ["']?([^\s"']{3,300})/g,
+  // A line of PgBouncer's userlist.txt.
+  /^"[\w.@-]{1,80}" "([^"\n]{3,300})"$/gm,
+  // The access control list of Redis, the users of JAAS, and the signature of a shared access URL.
+  /\buser \S{1,80} (?:[^\n]{0,200}? )?>(\S{3,300})/g,
+  /\buser_\w{1,80}="([^"]{1,300})"/g,
+  /[?&](?:sig|signature|X-Amz-Signature)=([^\s&"']{8,300})/gi,
+];
+
+/**
+ * `NAME=`, `NAME: `, `<NAME>` and `"NAME":`, also with the escapes of JSON in JSON. `secret-operator:v1` is an image.
+ */
+const assignment =
+  /(?<![\w.-])([\w.-]+)(?:\\{0,8}["']\]?[ \t]{0,8}(?::|=>?)|[ \t]{0,40}(?:=>?|:(?!\S))|>)[ \t]{0,40}(?:\\{0,8}["'])?(?=([^\s"'<&;,\\]{0,300}))/g;
+
+const separated = [
+  // `--NAME VALUE` in a command, and a line `NAME VALUE` as in redis.conf.
+  /(?<!\S)--?([\w-]+)[ \t]+(?=([^\s-]\S{0,300}))/g,
+  /^[ \t]{0,40}([\w.-]+)[ \t]+(\S+)[ \t]{0,40}$/gm,
+  // `NAME:VALUE`, as in a header. An image has a version there, and a host a port.
+  /(?<![\w./:-])([\w-]{0,60}(?:pass|word|pwd|secret|token|key|auth|authorization)):(?!v?\d{1,5}(?![\w-])|latest)(?=([^\s"',;]{4,300}))/gi,
+];
+
+/** What stands for no secret, or refers to one. */
+const noValue = /^(?:true|false|null|none|yes|no|on|off|\$[({]\w+[)}])$/i;
+
+/**
+ * Returns the credentials in a text, as far as they can be cut out of it. An entry is empty if only its name was found.
+ */
+export function credentialsIn(text: string): readonly string[] {
+  const found: string[] = [];
+  for (const credential of eachCredential(text)) {
+    if (found.push(credential) === maxFound) {
+      break;
+    }
+  }
+  return found;
+}
+
+export function hasCredential(text: string): boolean {
+  return eachCredential(text).next().done !== true;
+}
+
+function* eachCredential(given: string, isDecoded = false): Generator<string, void, undefined> {
+  // A command continues after a backslash.
+  const text = given.replaceAll('\\\n', ' ');
+  if (privateKey.test(text)) {
+    yield given;
+  }
+  yield* findAssignedSecrets(text);
+  yield* findSeparatedSecrets(text);
+  for (const format of formats) {
+    for (const [, credential = ''] of findMatches(text, format)) {
+      yield credential;
+    }
+  }
+  yield* followingSecretWords(text);
+  // One word can have several URLs: a list, or a URL in the query of another.
+  for (const [word] of text.includes('@') ? text.matchAll(/[^\s"<>]{8,}/g) : []) {
+    yield* word.split(/(?<![a-z\d+])(?=[a-z][a-z\d+]{1,30}:\/\/)/).flatMap(address => passwordInAddress(address) ?? []);
+  }
+  let tokenChecks = 0;
+  for (const [word] of text.matchAll(/[^\s"'<>]{8,}/g)) {
+    if (/[A-Za-z\d]{16}/.test(word) && (++tokenChecks > maxTokenChecks || isVendorToken(word))) {
+      yield word;
+    }
+  }
+  if (!isDecoded && /%[2-7][\dA-F]/i.test(text)) {
+    // Ignition and OpenTelemetry store whole files and headers in this encoding.
+    const decoded = text.replace(/%([0-7][\dA-F])/gi, (_, hex: string) =>
+      String.fromCharCode(Number.parseInt(hex, 16)),
+    );
+    yield* eachCredential(decoded, true);
+  }
+}
+
+/** `matchAll` copies its pattern, which takes much longer than searching a short text. Most texts have no match. */
+function findMatches(text: string, pattern: RegExp): Iterable<RegExpExecArray> {
+  return text.search(pattern) < 0 ? [] : text.matchAll(pattern);
+}
+
+function* findAssignedSecrets(text: string): Generator<string, void, undefined> {
+  let isSecretPair = false;
+  let valueBefore: string | undefined;
+  for (const { 0: all, 1: name = '', 2: value = '', index } of findMatches(text, assignment)) {
+    const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
+    // An error such as "failed to fetch token: timed out" or "secret: not found".
+    const isProse = () =>
+      text.startsWith('not found', index + all.length) ||
+      /^[a-z] [a-z]+: [a-z]+:? $/.test(text.slice(Math.max(0, index - 2), index + all.length + value.length + 1));
+    if (isSecret && !noValue.test(value) && !refersToSecret(name, value) && !isProse()) {
+      yield value;
+    }
+    // An environment variable of a container has its name and its value in separate fields.
+    isSecretPair = (name === 'name' || name === 'key') && isSecretName(value);
+    if (isSecretPair && valueBefore !== undefined && !refersToSecret(value, valueBefore)) {
+      yield valueBefore;
+    }
+    valueBefore = name === 'value' ? value : undefined;
+  }
+}
+
+/** A sentence continues like this after a flag: "--client-cert-auth is enabled". */
+const wordOfSentence = /^(?:is|are|was|and|or|must|requires)$/;
+
+function* findSeparatedSecrets(text: string): Generator<string, void, undefined> {
+  for (const pattern of separated) {
+    for (const [, name = '', value = ''] of findMatches(text, pattern)) {
+      // `proxy_pass` of nginx is followed by a URL.
+      const isValue = !noValue.test(value) && !wordOfSentence.test(value) && !value.includes('://');
+      if (isSecretName(name) && isValue && !refersToSecret(name, value)) {
+        yield value;
+      }
+    }
+  }
+}
+
+/** Further words that can be tokens count as tokens, because each check takes up to 0.1 ms. */
+const maxTokenChecks = 2000;
+
+const secretWord =
+  /(?<![\w.-])[\w-]{0,40}?(?:(pass(?:word|wd)?|psk)|auth|authorization|secret|token)(?=[ \t]{1,40}(\S{1,300})(?:[ \t]{1,8}(\S{1,300}))?)/gi;
+
+/**
+ * Yields what looks like a password among the two words after a secret word: `PASSWORD 'x'`, `auth-pass mymaster x`,
+ * `stats auth admin:x`.
+ */
+function* followingSecretWords(text: string): Generator<string, void, undefined> {
+  for (const [, passwordWord, first = '', second = ''] of findMatches(text, secretWord)) {
+    for (const word of [first, second].filter(each => !each.includes('://') && !each.startsWith('-'))) {
+      const value = word.replace(/^["']|["';,]{1,2}$/g, '');
+      // Names of Kubernetes have no capitals, and words have no digits.
+      const isMixed = /[A-Z]/.test(value) && /[a-z]/.test(value) && /\d/.test(value);
+      const isUuid = word === second && /^[\da-f-]{36}$/.test(value);
+      const isPassword = passwordWord !== undefined && (/^["']/.test(word) || /[a-z]\d|\d[a-z]/i.test(value));
+      if (value.length >= 4 && (isMixed || isUuid || isPassword) && !noValue.test(value) && !value.startsWith('/')) {
+        yield value;
+      }
+    }
+  }
+}
+
+/**
+ * Returns the password in a URL or in a data source name of Go or Oracle. People put `@` and `/` into both names and
+ * passwords.
+ */
+function passwordInAddress(word: string): string | undefined {
+  const end = word.lastIndexOf('@');
+  const after = word.slice(end + 1, end + 10);
+  const scheme = word.indexOf('://');
+  if (end < 0 || /^sha\d+:/.test(after)) {
+    return undefined;
+  }
+  if (scheme < 0 || scheme > end) {
+    return /^(?:tcp|unix)\(/.test(after) || word.includes(':thin:')
+      ? word.slice(0, end).split(/[:/]/).at(-1)
+      : undefined;
+  }
+  const user = word.slice(scheme + 3, end);
+  const colon = user.indexOf(':');
+  if (colon < 0) {
+    // NATS and Sentry take a token instead of a user.
+    return /^[\w-]{8,}$/.test(user) && /\d/.test(user) && /[A-Z]|^[\da-f]{20,}$/.test(user) ? user : undefined;
+  }
+  // In a web address, the colon can begin a port, and the `@` be in the path.
+  const isPort = /^https?:/.test(word) && /^\d{1,5}\//.test(user.slice(colon + 1, colon + 8));
+  return isPort ? undefined : user.slice(colon + 1);
+}
+
+// Finds text that looks random. Nothing says what it is, so readers who must never see a secret do not get it.
+
+/** Public, although their content looks random. */
+const publicParts =
+  /-----BEGIN (?:CERTIFICATE|CERTIFICATE REQUEST|(?:RSA )?PUBLIC KEY)-----[\w+/=\s]*|\b(?:ssh-(?:rsa|ed25519)|ecdsa-sha2-\w{1,10}) [\w+/=]+/;
+const runs = new RegExp(`${publicParts.source}|(?<![\\w+/=-])([\\w+/=-]{20,})`, 'g');
+
+/** Names of fields that identify something by a digest or a generated id. */
+const identifying =
+  /(?:id|ids|hash|digest|checksum|sha\d*|revision|commit|version|name|ref|tag|image|path|fingerprint|etag|identity)$|checksum\/|hash/i;
+
+/** What precedes a digest, or a commit that is the tag of an image. */
+const digestStart = /sha\d{1,3}[:=-]$|\/[a-z][\w.-]*:$/;
+const maxBefore = 80;
+
+/** Returns true if a short text has random letters of both cases. No digest, id or name of Kubernetes does. */
+export function looksRandom(text: string): boolean {
+  return (text.match(/[\w+/=-]{20,}/g) ?? []).some(isMixed);
+}
+
+/** Returns true if {@link replaceOpaque} would hide a part of a text. */
+export function hasOpaque(text: string, name: string): boolean {
+  return replaceOpaque(text, name, () => '') !== text;
+}
+
+/**
+ * Replaces the parts of a text that look random.
+ * @param name The name of its field. In a field such as `containerID`, letters of one case with digits are expected.
+ */
+export function replaceOpaque(text: string, name: string, replacement: (opaque: string) => string): string {
+  return text.replace(runs, (all: string, run: string | undefined, at: number) => {
+    const isDigest = () =>
+      identifying.test(name.slice(-maxBefore)) || digestStart.test(text.slice(Math.max(0, at - maxBefore), at));
+    return run !== undefined && (isMixed(run) || (hasRandomWord(run) && !isDigest())) ? replacement(all) : all;
+  });
+}
+
+/**
+ * In random letters and digits, a capital follows a small letter, or a digit meets a letter, at 45 % of all positions.
+ * In names such as `RequiredDuringScheduling`, that happens at less than 20 %.
+ */
+function isMixed(run: string): boolean {
+  const words = run.match(/[A-Za-z\d]{6,}/g)?.filter(word => /[A-Z]/.test(word) && /[a-z]/.test(word)) ?? [];
+  const length = words.reduce((sum, word) => sum + word.length, 0);
+  const changes = words.reduce(
+    (sum, word) => sum + (word.match(/[a-z](?=[A-Z\d])|[A-Z](?=\d|[A-Z][A-Z])|\d(?=[A-Za-z])/g)?.length ?? 0),
+    0,
+  );
+  return length >= 16 && changes >= length / 4;
+}
+
+/** Hexadecimal or base32, longer than the hashes that Kubernetes puts into names. */
+function hasRandomWord(run: string): boolean {
+  return (run.match(/[A-Za-z\d]{24,}/g) ?? []).some(word => (word.match(/\d[A-Za-z]/g)?.length ?? 0) >= 2);
+}
+
+/**
+ * Returns true for a key whose name says that its value is secret, such as `/shop/db-password`. Lists show nothing of
+ * such a value. The keys of an API server only name objects, such as a Pod called `token-7d9f`.
+ * @param value Shows whether a key below the prefix of an API server belongs to a different program. Without it, none
+ * does.
+ */
+export function isSecretByName(key: Uint8Array, etcdPrefixes: EtcdPrefixes, value?: Uint8Array): boolean {
+  return (
+    isSecretPath(key) &&
+    (describeRegistryKey(key, etcdPrefixes) === undefined || (value !== undefined && !isOfApiServer(value)))
+  );
+}
+
+/** Protobuf and encrypted values begin with `k8s`, CBOR with its tag. JSON and YAML name their version. */
+function isOfApiServer(value: Uint8Array): boolean {
+  const bytes = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  return /^(?:k8s[\0:]|\xd9\xd9\xf7)/.test(bytes.toString('latin1', 0, 4)) || bytes.includes('apiVersion');
+}
+
+/**
+ * In a list, in one of several YAML documents, or as the keys that encrypt Secrets. Also within a text in JSON, where
+ * quotes and line breaks are escaped: the manifests of a Helm release, and objects that `kubectl apply` copied.
+ */
+const secretObject =
+  /(?:\b|\\[nrt])kind(?:\\*["'])?\s*:\s*(?:\\*["'])?(?:Secret(?:List)?|EncryptionConfig(?:uration)?|OAuth(?:Client|(?:Access|Authorize)Token)(?:List)?)\b/;
+
+/** Returns true if a text in a value defines a Secret, or the keys that encrypt them. */
+export function containsSecretObject(value: Uint8Array): boolean {
+  return secretObject.test(latin1FromBytes(value));
+}
+
+/** How gzip begins in base64. */
+export const packedReleaseStart = 'H4sI';
+
+/**
+ * Returns true for a ConfigMap with a Helm release, as `HELM_DRIVER=configmap` writes it (helm/helm,
+ * pkg/storage/driver/cfgmaps.go). It is as secret as a Secret: a release contains all values of its chart, and the
+ * Secrets that were made of them.
+ */
+export function isHelmConfigMap(object: JsonValue | undefined): boolean {
+  const release = textAt(object, 'kind') === 'ConfigMap' && textAt(object, 'data', 'release');
+  return typeof release === 'string' && release.startsWith(packedReleaseStart);
+}
+
+/** `OAuth…` are those of OpenShift. */
+const secretKinds = new Set<JsonValue | undefined>([
+  'Secret',
+  'SecretList',
+  'OAuthClient',
+  'OAuthAccessToken',
+  'OAuthAuthorizeToken',
+]);
+
+/** Returns true for the kind of a Secret, of a list of them, and of other objects that consist of credentials. */
+export function isSecretKind(kind: JsonValue | undefined): boolean {
+  return secretKinds.has(kind);
+}
+
+/**
+ * Returns true for an object whose content is secret as a whole. Search, history, Replace and documents all protect
+ * these.
+ */
+export function isSecretObject({ kind, object }: { readonly kind?: JsonValue; readonly object?: JsonValue }): boolean {
+  return isSecretKind(kind) || isHelmConfigMap(object);
+}
+
+/**
+ * Returns the data of a Secret, decoded from base64, or that of a ConfigMap with a Helm release. Empty for all other
+ * values.
+ */
+export function secretDataOf({ kind, object }: DecodedValue): readonly (readonly [name: string, bytes: Buffer])[] {
+  const hasData = kind === 'Secret' || isHelmConfigMap(object);
+  const data = hasData ? objectAt(object, 'data') : {};
+  return Object.entries(data).map(([name, value]) => [
+    name,
+    Buffer.from(typeof value === 'string' ? value : '', kind === 'Secret' ? 'base64' : 'utf8'),
+  ]);
+}

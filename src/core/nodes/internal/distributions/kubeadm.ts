@@ -1,0 +1,254 @@
+/** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
+
+import { presentItems } from '../../../base/collections';
+import { shellWord } from '../../../base/safeText';
+import {
+  type Commands,
+  check,
+  clientIn,
+  createWorkFolder,
+  type Distribution,
+  type Driver,
+  findWorkFolder,
+  isSimpleFlag,
+  kubeadmCertificateFolders,
+  kubeadmCertificates,
+  manifests,
+  patience,
+  pki,
+  rejoinWithEtcdctl,
+  requireTrusted,
+  restoreEachMember,
+  stoppedManifests,
+  usualDataDirectory,
+  waitUntil,
+} from '../../driver';
+import { blanks, hostOf, type NodeSetup, stepsOn } from '../../nodeProfile';
+import {
+  checkDataOwner,
+  checkRelease,
+  commonDriver,
+  etcdctl,
+  hasTools,
+  isStopped,
+  linkTools,
+  runAsRootOn,
+  waitingSteps,
+} from '../drivers/commonDriver';
+import {
+  checkKeyNames,
+  controlPlaneSteps,
+  isKubeletExpired,
+  parkManifest,
+  restartKubelet,
+  returnManifest,
+  signalAll,
+} from '../drivers/controlPlaneSteps';
+
+const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${stoppedManifests}/etcd.yaml)`;
+
+const requireKubeletCertificate = check(
+  `! ${isKubeletExpired}`,
+  'The client certificate of the kubelet has expired. Replace it first.',
+);
+
+/**
+ * Edits a copy, because the kubelet would also read the temporary file of `sed -i`. It ignores names that begin with a
+ * dot.
+ */
+function editManifest(...expressions: readonly string[]): Commands {
+  const copy = `"\${manifest%/*}/.etcd.new"`;
+  return [
+    findManifest,
+    `(umask 077 && sed -E ${expressions.map(each => `-e '${each}'`).join(' \\\n  ')} "$manifest" >${copy})`,
+    `sync ${copy}`,
+    `mv -f ${copy} "$manifest"`,
+  ];
+}
+
+/** Ends the etcd with the peer URL of the manifest. A node can have a second one, for Events. */
+const endProcess: Commands = [
+  findManifest,
+  `flag=$(grep -oe '--initial-advertise-peer-urls=.*' "$manifest" | tr '[]' ..)`,
+  '[ -n "$flag" ]',
+  // It waits for its clients, and a suspended process ignores the request.
+  `for second in $(seq 15); do ${signalAll('TERM', '"^[^ ]*etcd .*$flag"')} && break; sleep 1; done`,
+  waitUntil(patience.brief, `${signalAll('KILL', '"^[^ ]*etcd .*$flag"')} &&\n  ${isStopped}`, 'etcd does not stop.'),
+];
+
+/** Without a configuration, kubeadm takes the address of the default route, and fails if there is none. */
+function writeConfiguration({ name, peerUrl }: NodeSetup, ...lines: readonly string[]): Commands {
+  const ofNode = [`localAPIEndpoint: {advertiseAddress: ${hostOf(peerUrl)}}`, `nodeRegistration: {name: ${name}}`];
+  const words = [
+    `"$api" 'kind: InitConfiguration' ${ofNode.map(shellWord).join(' ')}`,
+    `--- "$api" 'kind: ClusterConfiguration' "kubernetesVersion: $(kubeadm version -o short)"`,
+    ...lines,
+  ];
+  return [
+    "api=$(kubeadm config print init-defaults | grep -m 1 '^apiVersion')",
+    `printf '%s\\n' ${words.join(' \\\n  ')} >"$work/kubeadm.yaml"`,
+  ];
+}
+
+/** Each start of the container has its own file. The newest comes first. */
+const listLogs = 'ls -t /var/log/pods/kube-system_etcd-*/etcd/*.log';
+
+const driver: Driver = {
+  ...commonDriver,
+  ...controlPlaneSteps,
+  ...waitingSteps(() => ({
+    identifyStart: `${listLogs} | head -n 1`,
+    printLog: `${listLogs} | head -n 2 | tac | xargs -r tail -qn 100`,
+    hasGivenUp: 'false',
+  })),
+  prepare: ({ node }) =>
+    presentItems([
+      findManifest,
+      node.peerUrl !== blanks.peerUrl &&
+        check(
+          `grep -qF -e ${shellWord(`- --initial-advertise-peer-urls=${node.peerUrl}`)} "$manifest"`,
+          `This is not the node with the peer URL ${node.peerUrl}.`,
+        ),
+      createWorkFolder,
+      // The kubelet deletes the logs of a Pod within seconds after its manifest is gone.
+      `find /var/log/pods -maxdepth 1 -name 'kube-system_etcd-*' -exec cp -rL {} "$work/" ';'`,
+      '[ -s "$work/etcd.yaml" ] || cp "$manifest" "$work/"',
+    ]),
+  // kubeadm installs neither etcdctl nor etcdutl. Those of the image have the release of the member.
+  provideTools: () => [
+    findManifest,
+    `image=$(sed -n 's/^[ -]*image: *//p' "$manifest" | head -n 1 | tr -d '"')`,
+    '! is_trusted ctr || ctr -n k8s.io images unmount --rm "$work/image" >/dev/null 2>&1 || true',
+    'mkdir -p "$work/image"',
+    `! is_trusted ctr || ! ctr -n k8s.io images mount "$image" "$work/image" ||\n  { install "$work"/image/usr/local/bin/etcd?tl "$work/bin/" && ctr -n k8s.io images unmount --rm "$work/image"; }`,
+    ...linkTools(),
+    check(hasTools, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
+  ],
+  checkLauncher: () => [
+    findManifest,
+    check(
+      `grep -qE "^ *path: ($data|\${data%/*})/?$" "$manifest" && ! grep -qe -wal-dir "$manifest"`,
+      'The manifest has a different data directory, or a separate one for the log.',
+    ),
+    check(
+      `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifests} | grep -cv '/etcd.yaml$')" = 0 ]`,
+      `${manifests} has a copy of etcd.yaml.`,
+    ),
+    ...checkDataOwner,
+    requireKubeletCertificate,
+    check(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
+  ],
+  checkSnapshot: step => [
+    ...commonDriver.checkSnapshot(step),
+    ...checkRelease(step.release, `${etcdctl} version`),
+    ...checkKeyNames(step.keyNames),
+  ],
+  // The container runtime can still be starting a container that the former kubelet has asked for.
+  stop: () => [requireKubeletCertificate, ...parkManifest('etcd.yaml'), restartKubelet, 'sleep 2', ...endProcess],
+  start: () => [...returnManifest('etcd.yaml'), restartKubelet],
+  restart: () => [
+    requireKubeletCertificate,
+    'systemctl stop kubelet',
+    "trap 'systemctl start kubelet' EXIT",
+    ...endProcess,
+    'systemctl start kubelet',
+  ],
+  setFlags: ({ flags }) => {
+    const entries = Object.entries(flags);
+    const added = entries.flatMap(([name, value]) =>
+      value === null ? [] : String.raw`s#^( *- )--data-dir=.*#&\n\1--${name}=${value}#`,
+    );
+    return entries.every(isSimpleFlag) && !('data-dir' in flags)
+      ? editManifest(`/- --?(${Object.keys(flags).join('|')})(=|$)/d`, ...added)
+      : undefined;
+  },
+  // The manifest was edited only while it was outside of the folder of the kubelet.
+  restoreSettings: () => [`[ -e ${manifests}/etcd.yaml ] || cp "$work/etcd.yaml" ${stoppedManifests}/`],
+  alignFlags: () => editManifest(String.raw`s/^\s*- --/    - --/`),
+  parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifests}/${fileName}`)} "$work/"`],
+  copyAuthority: ({ node, from }, run) => {
+    const folder = findWorkFolder(node, run);
+    const store = `umask 077 && mkdir -p ${folder} && tar -x -C ${folder}`;
+    return [`${runAsRootOn(from, `tar -ch -C ${pki}/etcd ca.crt ca.key`)} |\n  ${runAsRootOn(node, store)}`];
+  },
+  installAuthority: ({ fingerprint }) => [
+    check(
+      `openssl x509 -in "$work/ca.crt" -noout -fingerprint -sha256 | grep -qF ${shellWord(fingerprint)}`,
+      'The CA of the cluster is not in the work folder. Copy it first.',
+    ),
+    `[ -e "$work/former" ] || { mkdir "$work/former" && cp -p ${pki}/etcd/ca.* "$work/former/"; }`,
+    `install -m 644 "$work/ca.crt" ${pki}/etcd/ca.crt`,
+    `[ ! -e "$work/ca.key" ] || mv -f "$work/ca.key" ${pki}/etcd/ca.key`,
+  ],
+  // The keys of the CAs never change, and must not be spread.
+  keepCertificates: () => [
+    requireTrusted('kubeadm'),
+    `[ -e "$work/kubernetes.tar" ] || (cd /etc/kubernetes &&\n  tar -chf "$work/partial" --exclude='*ca.key' --exclude=sa.key pki manifests *.conf && mv "$work/partial" "$work/kubernetes.tar")`,
+  ],
+  // etcd and the API server read new certificates without a restart.
+  renewCertificates: ({ role }) => [`kubeadm certs renew ${role ? kubeadmCertificates[role].name : 'all'}`],
+  // kubeadm creates a pair only if its files are missing, so it works in an empty folder.
+  issueCertificate: ({ node, role }) => {
+    const { name, pair, ca } = kubeadmCertificates[role];
+    return [
+      'mkdir -p "$work/pki/etcd"',
+      `ln -sf ${pki}/${ca}.crt ${pki}/${ca}.key "$work/pki/${ca.replace(/ca$/, '')}"`,
+      String.raw`names=$(! openssl verify -no_check_time -CAfile ${pki}/${ca}.crt ${pki}/${pair}.crt >&2 ||
+  openssl x509 -in ${pki}/${pair}.crt -noout -ext subjectAltName | sed -nE 's/(DNS|IP Address):([^,]+)/"\2"/gp')`,
+      ...writeConfiguration(
+        node,
+        '"certificatesDir: $work/pki" "apiServer: {certSANs: [$names]}" "etcd: {local: {serverCertSANs: [$names], peerCertSANs: [$names]}}"',
+      ),
+      `kubeadm init phase certs ${name} --config "$work/kubeadm.yaml"`,
+      `cat "$work/pki/${pair}.crt" >${pki}/${pair}.crt`,
+      `install -m 600 "$work/pki/${pair}.key" ${pki}/${pair}.key`,
+    ];
+  },
+  changeAddress: ({ node, from }) => {
+    const to = hostOf(node.peerUrl);
+    const files = `${manifests}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
+    return /^[\d.]+ [\w.]+$/.test(`${from} ${to}`)
+      ? [
+          check(`ip -o address | grep -qF ' ${to}/'`, `This machine does not have the address ${to}.`),
+          `sed -i 's/\\b${from.replaceAll('.', '\\.')}\\b/${to}/g' \\\n  ${files}`,
+        ]
+      : undefined;
+  },
+  // The container runtime is asked, because the API server may be down if its etcd is.
+  showState: () => ['crictl ps --all --name etcd', 'journalctl --unit kubelet --since=-15min --no-pager | tail -n 50'],
+};
+
+export const kubeadm: Distribution = {
+  label: 'kubeadm',
+  dataDirectory: usualDataDirectory,
+  service: 'kubelet',
+  manifests,
+  client: clientIn(`${pki}/etcd`, 'ca.crt', 'healthcheck-client'),
+  certificateFolders: kubeadmCertificateFolders,
+  keyPrefix: '/registry/configmaps/kube-system/kubeadm-config',
+  // kubeadm also issues the certificates of an etcd that runs as a unit.
+  isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${pki}/etcd/`) && !hasUnit,
+  words: /\bkubeadm\b|\/etc\/kubernetes\/manifests\/etcd\.yaml/,
+  driver,
+  planRestore: restoreEachMember,
+  // Its API server uses only the member of its own node.
+  planRejoin: rejoin => [...rejoinWithEtcdctl(rejoin), ...stepsOn(rejoin.node, 'restartKubernetes')],
+  execution: {
+    findStopMark: () => ({
+      path: `${stoppedManifests}/etcd.yaml`,
+      startCommand: `mv -n ${stoppedManifests}/etcd.yaml ${manifests}/`,
+    }),
+    writeJoinCommand: () =>
+      'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
+    isInUsualPlace: ({ launcher }) =>
+      [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`),
+  },
+  trial: 'inTests',
+  hasShell: true,
+  startedBy: 'kubelet',
+  isPlainEtcd: false,
+  managesMembers: false,
+  certificates: 'oneByOne',
+  raisesRevision: true,
+  storesEncryptionKeys: false,
+};

@@ -1,0 +1,81 @@
+/**
+ * OpenShift, with the scripts of its operator. Not run on it. Source: openshift/cluster-etcd-operator, bindata/etcd,
+ * releases 4.14 to 4.18.
+ */
+
+import {
+  check,
+  createWorkFolder,
+  type Distribution,
+  type Driver,
+  patience,
+  prepareFirstNode,
+  rejoinWithEtcdctl,
+  usualDataDirectory,
+  waitUntil,
+} from '../../driver';
+import { stepsOn } from '../../nodeProfile';
+import { commonDriver, isStopped } from '../drivers/commonDriver';
+import { parkManifest } from '../drivers/controlPlaneSteps';
+
+const scripts = '/usr/local/bin';
+
+const driver: Driver = {
+  rebuild: commonDriver.rebuild,
+  upload: commonDriver.upload,
+  prepare: () => [
+    check(`[ -x ${scripts}/cluster-restore.sh ]`, 'This is not a control plane node of OpenShift.'),
+    createWorkFolder,
+    `find /var/log/pods -maxdepth 1 -name 'openshift-etcd_etcd-*' -exec cp -rL {} "$work/" ';'`,
+  ],
+  // The script misses the archive only after it has moved the data.
+  checkSnapshot: step => [
+    ...commonDriver.checkSnapshot(step),
+    `find "$work" -name 'static_kuberesources*.tar.gz' -exec tar -tzf {} ';' | grep -q . ||\n  fail "Copy static_kuberesources*.tar.gz of the same backup to $work."`,
+  ],
+  stop: () => [
+    // The script exists since 4.18.
+    `[ ! -x ${scripts}/disable-etcd.sh ] || ${scripts}/disable-etcd.sh`,
+    ...parkManifest('etcd-pod.yaml'),
+    waitUntil(patience.start, isStopped, 'etcd does not stop.'),
+  ],
+  stopApiServer: () =>
+    parkManifest('kube-apiserver-pod.yaml').map(command => `[ -x ${scripts}/disable-etcd.sh ] || ${command}`),
+  // The restore fails on any other file in the data directory.
+  setAside: () => [
+    `[ -x ${scripts}/disable-etcd.sh ] || [ ! -e "$data/member" ] || mv -T "$data/member" "$work/member"`,
+  ],
+  // It restores the last `snapshot*.db` of its folder, and deletes the data that an earlier restore has kept.
+  resetCluster: () => [
+    '[ ! -e /var/lib/etcd-backup/member ] || mv -T /var/lib/etcd-backup/member "$work/earlier-member"',
+    `${scripts}/cluster-restore.sh "$work"`,
+  ],
+};
+
+export const openshift: Distribution = {
+  label: 'OpenShift',
+  dataDirectory: usualDataDirectory,
+  keyPrefix: '/kubernetes.io/',
+  reachNode: node => `oc debug node/${node} -- chroot /host`,
+  isRecognized: ({ certificateFile }) => certificateFile.startsWith('/etc/kubernetes/static-pod-'),
+  words: /\bopenshift-etcd\b|\/etc\/kubernetes\/static-pod-/,
+  driver,
+  planRestore: restore => {
+    const [first, ...others] = restore.nodes;
+    return {
+      ...prepareFirstNode(restore),
+      stop: stepsOn(others, 'stop', 'stopApiServer', 'setAside'),
+      replace: [{ kind: 'resetCluster', node: first, file: restore.file }],
+    };
+  },
+  planRejoin: rejoinWithEtcdctl,
+  execution: undefined,
+  trial: 'never',
+  hasShell: true,
+  startedBy: 'kubelet',
+  isPlainEtcd: false,
+  managesMembers: true,
+  certificates: 'byHand',
+  raisesRevision: false,
+  storesEncryptionKeys: false,
+};

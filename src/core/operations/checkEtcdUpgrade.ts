@@ -1,0 +1,422 @@
+/** Checks whether a cluster can run the next release of etcd. */
+
+import { rm } from 'node:fs/promises';
+import { presentItems } from '../base/collections';
+import type { ClusterMember } from '../etcd/clusterTypes';
+import type { EtcdReader } from '../etcd/etcdStore';
+import { compareReleases, isUnknownRelease, newestReleases, parseRelease, type Release } from '../health/checkFindings';
+import { collectMembers } from '../health/collectMembers';
+import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
+import { conditionOf, wasNotAsked } from '../health/memberState';
+import { describeSnapshot } from '../snapshot/openSnapshot';
+import type { SnapshotMember } from '../snapshot/snapshotDescription';
+import { saveSnapshot, snapshotSources } from './saveSnapshot';
+
+/** What the database of a member says about the members, if it disagrees with the cluster. */
+export interface RecordDifferences {
+  /** Members that were removed, and would return. */
+  readonly removed: readonly SnapshotMember[];
+  /** Members that the database does not have, and that would be missing. */
+  readonly missing: readonly ClusterMember[];
+  /** Voting members that would become learners. */
+  readonly learners: readonly ClusterMember[];
+}
+
+/**
+ * Compares the members of a cluster with the bucket `members` in the database. etcd 3.5 reads its members from the
+ * older v2 store, and 3.6 from that bucket. Bugs let the two disagree (etcd-io/etcd#19557, #20793, #20967), and the
+ * cluster then changes during the upgrade.
+ */
+function compareRecords(members: readonly ClusterMember[], records: readonly SnapshotMember[]): RecordDifferences {
+  const recorded = new Map(records.map(record => [record.id, record]));
+  return {
+    removed: records.filter(({ id }) => !members.some(member => member.id === id)),
+    missing: members.filter(({ id }) => !recorded.has(id)),
+    learners: members.filter(({ id, isLearner }) => !isLearner && recorded.get(id)?.isLearner === true),
+  };
+}
+
+/** The members that the database of one member lists. */
+export interface MemberRecords {
+  /** The name of the member. */
+  readonly source: string;
+  readonly members: readonly SnapshotMember[];
+}
+
+export interface ReadRecordsOptions {
+  readonly signal?: AbortSignal;
+  /** Called with a number from 0 to 1, and with the name of the member that is being read. */
+  readonly onProgress?: (share: number, source: string) => void;
+}
+
+/**
+ * Reads the members that the database of each member lists. No call returns them, so that each member has to send a
+ * snapshot.
+ * @param path a file for the snapshots. It is deleted.
+ * @throws EtcdscopeError the errors of `saveSnapshot`.
+ */
+export async function readMemberRecords(
+  store: EtcdReader,
+  path: string,
+  { signal, onProgress }: ReadRecordsOptions = {},
+): Promise<readonly MemberRecords[]> {
+  const sources = snapshotSources(await collectMembers(store, { isBrief: true, signal }));
+  const records: MemberRecords[] = [];
+  for (const [index, { endpoint, name, id }] of sources.entries()) {
+    const source = name || id.toString(16);
+    let members: readonly SnapshotMember[] = [];
+    try {
+      await saveSnapshot(store, path, {
+        member: endpoint,
+        memberId: id,
+        signal,
+        onProgress: ({ done, total }) => onProgress?.((index + done / Math.max(total, 1)) / sources.length, source),
+        inspect: async database => {
+          ({ members } = await describeSnapshot(database, { signal }));
+        },
+      });
+    } finally {
+      await rm(path, { force: true });
+    }
+    records.push({ source, members });
+  }
+  return records;
+}
+
+/**
+ * The flags that a minor release of etcd no longer has, with their replacements (etcd-io/etcd,
+ * server/etcdmain/config.go and server/embed/config.go of the branches release-3.4 to release-3.7). 3.7 also dropped
+ * the two flags of the v2 discovery service, which its upgrade guide does not list.
+ */
+const removedFlags: Readonly<Record<string, string>> = {
+  '3.5': `debug=log-level log-output=log-outputs log-package-levels next-cluster-version-compatible
+    experimental-backend-bbolt-freelist-type=backend-bbolt-freelist-type`,
+  '3.6': `enable-v2 experimental-enable-v2v3 proxy proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval
+    proxy-write-timeout`,
+  '3.7': `discovery discovery-proxy
+    experimental-bootstrap-defrag-threshold-megabytes=bootstrap-defrag-threshold-megabytes
+    experimental-compact-hash-check-enabled=feature-gates=CompactHashCheck
+    experimental-compact-hash-check-time=compact-hash-check-time
+    experimental-compaction-batch-limit=compaction-batch-limit
+    experimental-compaction-sleep-interval=compaction-sleep-interval
+    experimental-corrupt-check-time=corrupt-check-time
+    experimental-distributed-tracing-address=distributed-tracing-address
+    experimental-distributed-tracing-instance-id=distributed-tracing-instance-id
+    experimental-distributed-tracing-sampling-rate=distributed-tracing-sampling-rate
+    experimental-distributed-tracing-service-name=distributed-tracing-service-name
+    experimental-downgrade-check-time=downgrade-check-time
+    experimental-enable-distributed-tracing=enable-distributed-tracing
+    experimental-enable-lease-checkpoint=feature-gates=LeaseCheckpoint
+    experimental-enable-lease-checkpoint-persist=feature-gates=LeaseCheckpointPersist
+    experimental-initial-corrupt-check=feature-gates=InitialCorruptCheck
+    experimental-memory-mlock=memory-mlock
+    experimental-peer-skip-client-san-verification=peer-skip-client-san-verification
+    experimental-snapshot-catchup-entries=snapshot-catchup-entries
+    experimental-stop-grpc-service-on-defrag=feature-gates=StopGRPCServiceOnDefrag
+    experimental-txn-mode-write-with-shared-buffer=feature-gates=TxnModeWriteWithSharedBuffer
+    experimental-warning-apply-duration=warning-apply-duration
+    experimental-warning-unary-request-duration=warning-unary-request-duration
+    experimental-watch-progress-notify-interval=watch-progress-notify-interval`,
+};
+
+/** The flags that a minor release was the first to have, and that an older one refuses after a downgrade. */
+const addedFlags: Readonly<Record<string, string>> = {
+  '3.6': `discovery-cacert discovery-cert discovery-dial-timeout discovery-endpoints discovery-insecure-skip-tls-verify
+    discovery-insecure-transport discovery-keepalive-time discovery-keepalive-timeout discovery-key discovery-password
+    discovery-request-timeout discovery-token discovery-user feature-gates log-format max-learners warning-unary-request-duration
+    experimental-warning-unary-request-duration
+    bootstrap-defrag-threshold-megabytes=experimental-bootstrap-defrag-threshold-megabytes
+    compact-hash-check-time=experimental-compact-hash-check-time
+    compaction-batch-limit=experimental-compaction-batch-limit
+    compaction-sleep-interval=experimental-compaction-sleep-interval
+    corrupt-check-time=experimental-corrupt-check-time
+    distributed-tracing-address=experimental-distributed-tracing-address
+    distributed-tracing-instance-id=experimental-distributed-tracing-instance-id
+    distributed-tracing-sampling-rate=experimental-distributed-tracing-sampling-rate
+    distributed-tracing-service-name=experimental-distributed-tracing-service-name
+    downgrade-check-time=experimental-downgrade-check-time
+    enable-distributed-tracing=experimental-enable-distributed-tracing
+    memory-mlock=experimental-memory-mlock
+    peer-skip-client-san-verification=experimental-peer-skip-client-san-verification
+    snapshot-catchup-entries=experimental-snapshot-catchup-entries
+    warning-apply-duration=experimental-warning-apply-duration
+    watch-progress-notify-interval=experimental-watch-progress-notify-interval`,
+};
+
+/** A configured flag that the target release does not accept. */
+export interface RefusedFlag {
+  /** Without hyphens at its beginning. */
+  readonly name: string;
+  /** The flag that replaces it, as `name` or `feature-gates=Name`. */
+  readonly replacement?: string;
+  /**
+   * True for a command line, with which etcd does not start. Unknown environment variables and keys of a configuration
+   * file are ignored, so that the setting has no effect.
+   */
+  readonly isFatal: boolean;
+  /** True if it is set to `false`. */
+  readonly isOff: boolean;
+}
+
+/** Returns true if a text has settings that nearly every member has: in flags, variables or a configuration file. */
+export function hasEtcdSettings(text: string): boolean {
+  return /data-dir|(client|peer)-urls|initial-cluster|(?<![${\w])ETCD_[A-Z]/.test(text);
+}
+
+/**
+ * Returns the settings in the text of a manifest, a unit file or a configuration file that a release of etcd does not
+ * know.
+ * @param change the minor releases, such as `3.6` and `3.7`.
+ */
+export function refusedFlags(
+  text: string,
+  change: { readonly from: string; readonly to: string; readonly isDowngrade: boolean },
+): readonly RefusedFlag[] {
+  const rows = (change.isDowngrade ? addedFlags[change.from] : removedFlags[change.to]) ?? '';
+  const settings = text.replaceAll(/(^|[ \t])#.*$/gm, '');
+  return rows
+    .split(/\s+/)
+    .filter(Boolean)
+    .flatMap(row => {
+      const equals = row.indexOf('=');
+      const name = equals < 0 ? row : row.slice(0, equals);
+      const replacement = equals < 0 ? undefined : row.slice(equals + 1);
+      const isFatal = new RegExp(`(?<![\\w-])--?${name}(?![\\w-])`).test(settings);
+      const variable = `ETCD_${name.replaceAll('-', '_').toUpperCase()}`;
+      const isIgnored = new RegExp(`(?<!\\w)${variable}(?!\\w)|^[ \\t]*["']?${name}["']?[ \\t]*:`, 'm').test(settings);
+      const isOff = new RegExp(`(?<![\\w-])(--?${name}|${variable})=["']?false`).test(settings);
+      return isFatal || isIgnored ? [{ name, ...(replacement !== undefined && { replacement }), isFatal, isOff }] : [];
+    });
+}
+
+/**
+ * The first release of the version before from which an upgrade is supported (etcd.io, "Upgrade etcd from v3.5 to v3.6"
+ * and "from v3.6 to v3.7"). Earlier ones have bugs that appear during the upgrade.
+ */
+const requiredReleases: Readonly<Record<string, Release>> = { '3.6': [3, 5, 32], '3.7': [3, 6, 11] };
+
+/** How a member is started. */
+export interface MemberConfiguration {
+  /** The name of its Pod, or of the file. */
+  readonly source: string;
+  /** A command line, a manifest, a unit file or a configuration file. */
+  readonly text: string;
+}
+
+export interface EtcdUpgradeOptions {
+  /** The minor release to change to, such as `3.6`. */
+  readonly to: string;
+  readonly configurations?: readonly MemberConfiguration[];
+  readonly records?: readonly MemberRecords[];
+}
+
+/** Something that must not be ignored before an upgrade. Members are listed by name, or by id if they have none. */
+export type UpgradeObstacle =
+  | { readonly id: 'membersUnknown' | 'noQuorum' | 'singleMember' | 'authenticationFormat' | 'firstReleases' }
+  /** `unknown`: members that were not asked, or whose status the user may not read. */
+  | { readonly id: 'unreachable' | 'unknown' | 'learners'; readonly members: readonly string[] }
+  | { readonly id: 'alarm'; readonly alarm: string; readonly members: readonly string[] }
+  | { readonly id: 'noTarget'; readonly targets: readonly string[] }
+  /** The change can be possible, but the flags and the bugs of this minor release are unknown. */
+  | { readonly id: 'unknownRelease'; readonly release: string }
+  | { readonly id: 'downgradeRunning'; readonly target: string }
+  | { readonly id: 'outdated'; readonly members: readonly string[]; readonly required: string; readonly newest: string }
+  | { readonly id: 'noSettings'; readonly source: string }
+  | { readonly id: 'flags'; readonly source: string; readonly flags: readonly RefusedFlag[] }
+  | ({ readonly id: 'records'; readonly source: string } & RecordDifferences);
+
+/** The obstacles to an upgrade or downgrade of etcd, and what was checked to find them. */
+export interface EtcdUpgradeReport {
+  /** The minor releases. */
+  readonly from: string;
+  readonly to: string;
+  readonly isDowngrade: boolean;
+  /** The newest known release of the target. */
+  readonly recommended: string;
+  readonly obstacles: readonly UpgradeObstacle[];
+  /** The sources whose flags were checked. */
+  readonly checkedFlags: readonly string[];
+  /** The members whose databases were checked. */
+  readonly checkedDatabases: readonly string[];
+  /** The order in which to replace the members: the leader last, because each change of leaders interrupts writes. */
+  readonly order: readonly {
+    readonly name: string;
+    readonly version: string;
+    readonly isLeader: boolean;
+    readonly isDone: boolean;
+  }[];
+}
+
+/** Returns the minor release of a cluster, that of its oldest member; undefined if no member reported a version. */
+export function clusterRelease({ members }: ClusterFacts): string | undefined {
+  const [oldest] = members
+    .map(releaseOf)
+    .filter(release => release !== undefined)
+    .sort(compareReleases);
+  return oldest && minorOf(oldest);
+}
+
+/**
+ * Returns the minor releases to which a cluster can change: the next one, and the one before, which is possible since
+ * 3.6 (etcd.io, "Downgrading etcd clusters"). etcd supports one minor release at a time, and completes a change before
+ * it begins another one.
+ */
+export function upgradeTargets(facts: ClusterFacts): readonly string[] {
+  const from = clusterRelease(facts);
+  if (from === undefined) {
+    return [];
+  }
+  const running = downgradeTarget(facts);
+  if (running !== undefined) {
+    return [running];
+  }
+  const isMixed = facts.members.some(member => minorOf(releaseOf(member) ?? parseMinor(from)) !== from);
+  const [major, minor] = parseMinor(from);
+  const known = newestReleases.map(minorOf);
+  return presentItems([`${major}.${minor + 1}`, minor >= 6 && !isMixed && `${major}.${minor - 1}`]).filter(target =>
+    known.includes(target),
+  );
+}
+
+/** Returns the minor release of the downgrade that is under way, if there is one. */
+function downgradeTarget(facts: ClusterFacts): string | undefined {
+  const downgrade = runningDowngrade(facts);
+  return downgrade && /^\d+\.\d+/.exec(downgrade.targetVersion)?.[0];
+}
+
+function runningDowngrade({ members }: ClusterFacts) {
+  return members.map(({ status }) => status.value?.downgrade).find(downgrade => downgrade?.isEnabled);
+}
+
+function parseMinor(release: string): Release {
+  const [major = 0, minor = 0] = release.split('.').map(Number);
+  return [major, minor, 0];
+}
+
+/**
+ * Returns what would go wrong if the members changed to a different minor release, as far as it is visible from
+ * outside.
+ */
+export function checkEtcdUpgrade(
+  facts: ClusterFacts,
+  { to, configurations = [], records = [] }: EtcdUpgradeOptions,
+): EtcdUpgradeReport {
+  const [major, minor] = parseMinor(to);
+  // In the middle of a downgrade, the oldest member already has the target.
+  const from = downgradeTarget(facts) === to ? `${major}.${minor + 1}` : (clusterRelease(facts) ?? to);
+  const isDowngrade = minor < parseMinor(from)[1];
+  const change = { from, to, isDowngrade };
+  const list = facts.memberList.value ?? [];
+  const nameOf = namesIn(facts.members);
+  const differences = records.map(({ source, members }) => ({ source, ...compareRecords(list, members) }));
+  return {
+    ...change,
+    recommended: newestOf(to),
+    checkedFlags: configurations.filter(({ text }) => hasEtcdSettings(text)).map(({ source }) => source),
+    checkedDatabases: records.map(({ source }) => source),
+    obstacles: [
+      ...targetObstacles(facts, change),
+      ...clusterObstacles(facts),
+      ...releaseObstacles(facts, change),
+      ...configurations.flatMap(({ source, text }): UpgradeObstacle[] => {
+        if (!hasEtcdSettings(text)) {
+          return [{ id: 'noSettings', source }];
+        }
+        const flags = refusedFlags(text, change);
+        return flags.length > 0 ? [{ id: 'flags', source, flags }] : [];
+      }),
+      ...differences
+        .filter(({ removed, missing, learners }) => removed.length + missing.length + learners.length > 0)
+        .map((difference): UpgradeObstacle => ({ id: 'records', ...difference })),
+    ],
+    order: facts.members
+      .map(member => ({
+        name: nameOf(member),
+        version: member.status.value?.version ?? '',
+        isLeader: member.id === facts.leader,
+        isDone: minorOf(releaseOf(member) ?? [0, 0, 0]) === to,
+      }))
+      .sort((a, b) => Number(a.isLeader) - Number(b.isLeader)),
+  };
+}
+
+function targetObstacles(
+  facts: ClusterFacts,
+  { from, to }: { readonly from: string; readonly to: string },
+): readonly UpgradeObstacle[] {
+  const unknown = [to, from].find(release => isUnknownRelease(parseMinor(release)));
+  if (unknown !== undefined && Math.abs(parseMinor(to)[1] - parseMinor(from)[1]) <= 1) {
+    return [{ id: 'unknownRelease', release: unknown }];
+  }
+  const targets = upgradeTargets(facts);
+  // A downgrade that is under way is an obstacle already.
+  const isPossible = from === to || targets.includes(to) || downgradeTarget(facts) !== undefined;
+  return isPossible ? [] : [{ id: 'noTarget', targets }];
+}
+
+function clusterObstacles(facts: ClusterFacts): readonly UpgradeObstacle[] {
+  const { members, memberList, quorum } = facts;
+  const nameOf = namesIn(members);
+  const silent = members.filter(({ status }) => !status.value);
+  const isUnknown = (member: MemberFacts) => wasNotAsked(member) || member.status.problem?.code.startsWith('auth.');
+  const unknown = silent.filter(isUnknown);
+  const unreachable = silent.filter(member => !isUnknown(member));
+  const learners = members.filter(({ isLearner }) => isLearner);
+  const alarms = new Map<string, Set<string>>();
+  for (const { memberId, type } of members.flatMap(member => member.alarms)) {
+    const raisedBy = members.find(({ id }) => id === memberId);
+    alarms.set(type, (alarms.get(type) ?? new Set()).add(raisedBy ? nameOf(raisedBy) : memberId.toString(16)));
+  }
+  const downgrade = runningDowngrade(facts);
+  return presentItems([
+    !memberList.value && ({ id: 'membersUnknown' } as const),
+    conditionOf(facts).outage && ({ id: 'noQuorum' } as const),
+    unreachable.length > 0 && ({ id: 'unreachable', members: unreachable.map(nameOf) } as const),
+    unknown.length > 0 && ({ id: 'unknown', members: unknown.map(nameOf) } as const),
+    ...[...alarms].map(([alarm, names]) => ({ id: 'alarm', alarm, members: [...names] }) as const),
+    learners.length > 0 && ({ id: 'learners', members: learners.map(nameOf) } as const),
+    downgrade && ({ id: 'downgradeRunning', target: downgrade.targetVersion } as const),
+    quorum?.voters === 1 && ({ id: 'singleMember' } as const),
+  ]);
+}
+
+function releaseObstacles(
+  { members }: ClusterFacts,
+  { from, to, isDowngrade }: { readonly from: string; readonly to: string; readonly isDowngrade: boolean },
+): readonly UpgradeObstacle[] {
+  const required = isDowngrade ? undefined : requiredReleases[to];
+  const outdated = members.filter(member => {
+    const release = releaseOf(member);
+    return release && required && compareReleases(release, required) < 0;
+  });
+  const names = outdated.map(namesIn(members));
+  return presentItems([
+    required &&
+      outdated.length > 0 &&
+      ({ id: 'outdated', members: names, required: required.join('.'), newest: newestOf(from) } as const),
+    // etcd.io, "Upgrade etcd from 3.4 to 3.5": the format of the write-ahead log changed.
+    from === '3.4' && ({ id: 'authenticationFormat' } as const),
+    // Old records of members in the write-ahead log end their start (etcd-io/etcd#22804, fixed in 3.7.4).
+    to === '3.7' && from !== to && ({ id: 'firstReleases' } as const),
+  ]);
+}
+
+function releaseOf({ status }: MemberFacts): Release | undefined {
+  return status.value && parseRelease(status.value.version);
+}
+
+function minorOf([major, minor]: Release): string {
+  return `${major}.${minor}`;
+}
+
+function newestOf(minor: string): string {
+  return newestReleases.find(release => minorOf(release) === minor)?.join('.') ?? minor;
+}
+
+/** Returns a function that names members, with their ids if several have the same name. */
+function namesIn(members: readonly MemberFacts[]): (member: MemberFacts) => string {
+  return ({ name, id }) => {
+    const isUnique = name !== '' && members.filter(other => other.name === name).length === 1;
+    return isUnique ? name : [name, id.toString(16)].filter(Boolean).join('/');
+  };
+}

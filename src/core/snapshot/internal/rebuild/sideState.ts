@@ -1,0 +1,262 @@
+/** Leases, users and roles at any entry of the log, and the other buckets beside the keys. */
+
+import { bytesFromText, textFromBytes } from '../../../base/bytes';
+import { firstNotBefore, presentItems } from '../../../base/collections';
+import { findRelease, type SnapshotMember } from '../../snapshotDescription';
+import type { BucketEntry } from '../pages/buckets';
+import { SmallMessage } from '../smallMessages';
+import { factsFrom } from '../survey/fileFacts';
+import { AlarmHistory } from './alarmHistory';
+import type { JoinedLog } from './joinedLog';
+import { type ChosenLeases, contradict, encodeLeases, LeaseHistory, leasesById } from './leaseHistory';
+import { combineOutcomes } from './outcome';
+import type { StoredTree } from './storedTree';
+import { authBuckets, UsersAndRoles } from './usersAndRoles';
+import { type Buckets, bigEndian } from './writeSnapshot';
+
+/** What is not as the cluster had it at the revision of the result. */
+export interface SideAccount extends Omit<ChosenLeases, 'leases'> {
+  /** `lost` if no source has users and roles; a revision if they are those of a different one. */
+  readonly usersFrom: 'lost' | number | undefined;
+  readonly usersWithoutPassword: readonly string[];
+  /**
+   * True if a database has different users or roles than the log has made. Those of the log are taken, since it has
+   * checksums.
+   */
+  readonly areUsersDisputed: boolean;
+  /** The number of requests to change users or roles after the revision of the result. */
+  readonly discardedUserChanges: number;
+  readonly isAuthEnabled: boolean;
+  readonly members: readonly SnapshotMember[];
+  /** See `findRelease`. */
+  readonly release: string | undefined;
+  /** The alarms that the newest database has, and the result does not. */
+  readonly clearedAlarms: readonly string[];
+}
+
+interface AuthBase {
+  readonly index: number;
+  readonly buckets: Buckets;
+}
+
+export class SideState {
+  readonly alarms: AlarmHistory;
+  /** Undefined without a log. */
+  readonly leases: LeaseHistory | undefined;
+  private readonly authBases: readonly AuthBase[];
+  private auth: { readonly base: AuthBase; readonly state: UsersAndRoles; index: number; next: number } | undefined;
+
+  /**
+   * @param trees Those with buckets, oldest first.
+   * @param origin The one from before a restore, which has replaced its members.
+   */
+  constructor(
+    private readonly trees: readonly StoredTree[],
+    private readonly log: JoinedLog | undefined,
+    private readonly origin: StoredTree | undefined,
+  ) {
+    const reached = trees.filter(tree => log?.reaches(tree));
+    const isFromBeginning = log?.entries.isFromBeginning === true;
+    const beginning = isFromBeginning ? [{ index: 0, buckets: new Map(), leases: new Map(), alarms: [] }] : [];
+    const having = (bucket: string) => reached.filter(({ buckets }) => buckets.has(bucket));
+    const alarms = having('alarm').map(({ index, facts }) => ({ index, alarms: facts.alarms }));
+    const leases = having('lease').map(({ index, buckets }) => ({ index, leases: leasesById(buckets.get('lease')) }));
+    this.alarms = new AlarmHistory(log, [...beginning, ...alarms]);
+    this.leases =
+      log &&
+      new LeaseHistory(log, [...beginning, ...leases], event =>
+        combineOutcomes(this.alarms.judge(event.index, event), {
+          isRefused: false,
+          isProven: !log.userRevocations.has(event.index),
+        }),
+      );
+    this.authBases = [...beginning, ...reached.filter(hasAuth)];
+  }
+
+  private hasHole(one: number, other: number): boolean {
+    return this.log?.hasHole(one, other) ?? false;
+  }
+
+  /**
+   * Returns true if a source shows users and roles after an entry. Otherwise, {@link authAt} returns those of a
+   * different moment.
+   */
+  knowsAuthAt(index: number): boolean {
+    const base = this.authBaseFor(index);
+    const nextChange = this.log?.authChanges[this.firstChangeAfter(index)]?.index ?? Number.POSITIVE_INFINITY;
+    return base !== undefined && !this.hasHole(base.index, index) && nextChange > base.index;
+  }
+
+  private authBaseFor(index: number): AuthBase | undefined {
+    return this.authBases.findLast(each => each.index <= index) ?? this.authBases[0];
+  }
+
+  private firstChangeAfter(index: number): number {
+    const changes = this.log?.authChanges ?? [];
+    return firstNotBefore(at => (changes[at]?.index ?? 0) <= index, changes.length);
+  }
+
+  /**
+   * Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the
+   * next call.
+   */
+  authAt(index: number): UsersAndRoles | undefined {
+    const base = this.authBaseFor(index);
+    const changes = this.log?.authChanges ?? [];
+    if (!base) {
+      return undefined;
+    }
+    if (this.auth?.base !== base || this.auth.index > index) {
+      const next = this.firstChangeAfter(base.index);
+      this.auth = { base, state: new UsersAndRoles(base.buckets), index, next };
+    }
+    const { auth } = this;
+    for (auth.index = index; (changes[auth.next]?.index ?? Number.POSITIVE_INFINITY) <= index; auth.next++) {
+      auth.state.apply(new SmallMessage(changes[auth.next]?.request as Uint8Array));
+    }
+    return auth.state;
+  }
+
+  /**
+   * Returns the buckets of the result.
+   * @param index The last entry of the log that it includes; undefined if the log does not reach its revision.
+   * @param usedLeases Those of its keys.
+   */
+  bucketsAt(
+    revision: number,
+    index: number | undefined,
+    usedLeases: ReadonlySet<bigint>,
+  ): { readonly buckets: Buckets; readonly account: SideAccount } {
+    const { trees, log } = this;
+    // The last of the nearest is the newest.
+    const nearest = trees.toSorted((a, b) => Math.abs(b.revision - revision) - Math.abs(a.revision - revision));
+    const buckets = new Map(nearest.flatMap(tree => [...tree.buckets]));
+    // The members are those that the cluster had last, because a restore plan is for them.
+    const added = Array.from(log?.entries.voters.added ?? [], ([id, value]) => ({
+      key: bytesFromText(id.toString(16)),
+      value,
+    }));
+    buckets.set(
+      'members',
+      trees.findLast(tree => tree !== this.origin && tree.buckets.has('members'))?.buckets.get('members') ?? added,
+    );
+    buckets.set('alarm', []);
+    // A downgrade would continue in the restored cluster.
+    buckets.set('cluster', buckets.get('cluster')?.filter(({ key }) => textFromBytes(key) !== 'downgrade') ?? []);
+    const isOfTree = nearest.at(-1)?.revision === revision;
+    buckets.set('meta', withIndex(buckets.get('meta') ?? [], index ?? (isOfTree ? undefined : 0), log));
+
+    const { leases, ...ofLeases } = this.leasesAt(index, usedLeases, nearest.at(-1));
+    buckets.set('lease', leases);
+    const { auth, ...ofUsers } = this.usersAt(revision, index, nearest.findLast(hasAuth));
+    for (const [name, entries] of (auth ?? new UsersAndRoles(new Map())).buckets()) {
+      buckets.set(name, entries);
+    }
+    const account: SideAccount = {
+      ...ofUsers,
+      ...ofLeases,
+      ...(index === undefined && compareSnapshots(trees.filter(tree => tree.revision === revision))),
+      usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
+      isAuthEnabled: auth?.isEnabled ?? false,
+      members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
+      release: findRelease(factsFrom(buckets)),
+      clearedAlarms: [...new Set(trees.at(-1)?.facts.alarms.map(({ alarm }) => alarm))],
+    };
+    return { buckets, account };
+  }
+
+  /** @param nearest The database that is nearest to the result. */
+  private leasesAt(
+    index: number | undefined,
+    used: ReadonlySet<bigint>,
+    nearest: StoredTree | undefined,
+  ): ChosenLeases {
+    const stored = leasesById(this.trees.flatMap(({ buckets }) => buckets.get('lease') ?? []));
+    if (this.leases && index !== undefined) {
+      return this.leases.allAt(index, used, stored);
+    }
+    const own = leasesById(nearest?.buckets.get('lease'));
+    const granted = (id: bigint) =>
+      this.log?.leaseEvents.get(id)?.findLast(event => event.kind === 'grant')?.timeToLive;
+    const contents = new Map([...used, ...own.keys()].map(id => [id, own.get(id) ?? stored.get(id) ?? granted(id)]));
+    return { ...encodeLeases(contents), areLeasesUnproven: !nearest?.buckets.has('lease') };
+  }
+
+  /** @param stored The database with users and roles that is nearest to the result. */
+  private usersAt(revision: number, index: number | undefined, stored: StoredTree | undefined) {
+    const { log } = this;
+    const base = this.authBaseFor(index ?? 0);
+    const isReplayed = index !== undefined && base !== undefined && this.knowsAuthAt(index);
+    let auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
+    const checking = this.authBases.find(
+      each => isReplayed && each.index < base.index && !this.hasHole(each.index, index),
+    );
+    const logged = checking && new UsersAndRoles(checking.buckets);
+    for (const change of log?.authChanges ?? []) {
+      if (checking && change.index > checking.index && change.index <= (index ?? 0)) {
+        logged?.apply(new SmallMessage(change.request));
+      }
+    }
+    const areUsersDisputed = logged !== undefined && auth !== undefined && !logged.isSameAs(auth);
+    auth = areUsersDisputed && logged.withoutPassword.length === 0 ? logged : auth;
+    const isOfOtherRevision =
+      !isReplayed && stored?.revision !== revision && (auth?.isUsed || (log?.authChanges.length ?? 0) > 0);
+    const otherRevision = isOfOtherRevision ? stored?.revision : undefined;
+    const included = (isReplayed ? index : stored?.index) ?? 0;
+    return {
+      auth,
+      areUsersDisputed,
+      discardedUserChanges:
+        log?.authChanges.filter(each => each.index > included && each.index <= log.last).length ?? 0,
+      usersFrom: auth ? otherRevision : ('lost' as const),
+    };
+  }
+}
+
+/** Only their Raft indexes order databases of the same revision, and a restore in between resets those. */
+function compareSnapshots(trees: readonly StoredTree[]): Partial<SideAccount> {
+  const [first, ...others] = trees.filter(tree => tree.kind === 'current' && hasAuth(tree));
+  if (!first) {
+    return {};
+  }
+  const users = new UsersAndRoles(first.buckets);
+  const leases = leasesById(first.buckets.get('lease'));
+  const hasOtherLeases = ({ buckets }: StoredTree) => {
+    const own = leasesById(buckets.get('lease'));
+    return (
+      own.size !== leases.size ||
+      [...own].some(([id, entry]) => !leases.has(id) || contradict(id, entry, leases.get(id)))
+    );
+  };
+  return {
+    ...(others.some(({ buckets }) => !users.isSameAs(new UsersAndRoles(buckets))) && { areUsersDisputed: true }),
+    ...(others.some(hasOtherLeases) && { areLeasesUnproven: true }),
+  };
+}
+
+function hasAuth({ buckets }: StoredTree): boolean {
+  return authBuckets.every(name => buckets.has(name));
+}
+
+/**
+ * Records the last entry that a database includes, so that it can be combined with the log later. A restore overwrites
+ * it.
+ */
+function withIndex(
+  meta: readonly BucketEntry[],
+  index: number | undefined,
+  log: JoinedLog | undefined,
+): readonly BucketEntry[] {
+  if (index === undefined) {
+    return meta;
+  }
+  const term = log?.entries.termOf(index);
+  const hasTerm = meta.some(({ key }) => textFromBytes(key) === 'term');
+  const numbers = new Map(
+    presentItems([['consistent_index', index], hasTerm && term ? (['term', term] as const) : undefined]),
+  );
+  return [
+    ...meta.filter(({ key }) => !numbers.has(textFromBytes(key) ?? '')),
+    ...Array.from(numbers, ([name, number]) => ({ key: bytesFromText(name), value: bigEndian(BigInt(number)) })),
+  ];
+}

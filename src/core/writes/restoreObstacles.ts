@@ -1,0 +1,227 @@
+/** What keeps an object from being restored. */
+
+import { bytesFromText } from '../base/bytes';
+import { throwUnless } from '../base/errors';
+import type { CallOptions } from '../base/keyValue';
+import { keyText } from '../keyspace/keyText';
+import { walkValues } from '../keyspace/walkKeys';
+import { type JsonObject, objectAt, objectsAt } from '../kubernetes/json';
+import { type Address, addressesOfService, maxAddresses } from '../kubernetes/objectParts';
+import { placeOfStoredKey, type StoredPlace } from '../kubernetes/registryObjects';
+import {
+  type ClaimedVolumes,
+  claimFacts,
+  findReclaimed,
+  findVolumes,
+  volumeFacts,
+} from './internal/restoration/claimedVolumes';
+import { replaceUids } from './internal/restoration/replaceUids';
+import {
+  currentFacts,
+  factsIn,
+  formerFacts,
+  nameIn,
+  type ObjectSource,
+  type Returning,
+  whatItDependsOn,
+} from './objectIdentities';
+import type { RestorationPlan } from './restoration';
+
+// Finds Services and Ingresses that use an address of one that returns.
+
+export interface AddressConflict {
+  /** The Service or Ingress that returns. */
+  readonly key: Uint8Array;
+  readonly address: Address;
+  /** The one that has the address now. */
+  readonly holder: Uint8Array;
+}
+
+/** Where the API server stores objects with addresses, by resource. */
+const directories: ReadonlyMap<string, string> = new Map([
+  ['services', 'services/specs'],
+  ['ingresses', 'ingress'],
+]);
+
+/** Maximum number of objects to compare with. Kubernetes supports 10,000 Services in a cluster. */
+const maxCompared = 20_000;
+
+/** Returns the addresses of a Service or an Ingress that it should not share with others. */
+function addressesOf(object: JsonObject): readonly Address[] {
+  return object.kind === 'Service' ? addressesOfService(object) : hostsOf(object);
+}
+
+function hostsOf(object: JsonObject): readonly Address[] {
+  const spec = objectAt(object, 'spec');
+  const annotations = objectAt(object, 'metadata', 'annotations');
+  const ingressClass = nameIn(spec, 'ingressClassName') ?? nameIn(annotations, 'kubernetes.io/ingress.class');
+  const places = objectsAt(spec, 'rules').flatMap(rule => {
+    const paths = objectsAt(rule, 'http', 'paths');
+    return (paths.length > 0 ? paths : [{}]).map(path => ({ rule, path }));
+  });
+  // Joined after the limit: a rule can have a long host and many paths.
+  const texts = places
+    .slice(0, maxAddresses)
+    .map(({ rule, path }) => `${nameIn(rule, 'host') ?? '*'}${nameIn(path, 'path') ?? '/'}`);
+  return [...new Set(texts)].map(text => ({ kind: 'host', text, ...(ingressClass && { ingressClass }) }));
+}
+
+/**
+ * Looks for the addresses of returning objects in all others of their kinds. Each address is reported once.
+ * @param returning The texts of all keys that return. Their current addresses do not count.
+ * @returns also whether all objects could be compared.
+ * @throws {EtcdscopeError} whatever the reader throws.
+ */
+export async function findConflicts(
+  target: ObjectSource,
+  addressed: readonly Returning<readonly Address[]>[],
+  returning: ReadonlySet<string>,
+  { signal }: CallOptions,
+): Promise<{ readonly conflicts: readonly AddressConflict[]; readonly isComplete: boolean }> {
+  const wanted = new Map(
+    addressed.flatMap(({ key, place, facts }) =>
+      facts.map(address => [identityOf(place, address), { key, address }] as const),
+    ),
+  );
+  const withAddresses = addressed.filter(({ facts }) => facts.length > 0);
+  const prefixes = [...new Set(withAddresses.map(directoryOf))].map(bytesFromText);
+  const conflicts: AddressConflict[] = [];
+  let isComplete = true;
+  for await (const { keyValues, walked, total } of prefixes.length > 0
+    ? walkValues(target.reader, prefixes, { signal })
+    : []) {
+    for (const keyValue of keyValues) {
+      const place = placeOfStoredKey(keyValue.key, target.reader.etcdPrefixes);
+      if (!place || returning.has(keyText(keyValue.key))) {
+        continue;
+      }
+      const addresses = await factsIn(target, keyValue, addressesOf);
+      isComplete &&= addresses !== undefined;
+      for (const identity of addresses?.map(address => identityOf(place, address)) ?? []) {
+        const found = wanted.get(identity);
+        if (found) {
+          conflicts.push({ ...found, holder: keyValue.key });
+          wanted.delete(identity);
+        }
+      }
+    }
+    if (walked >= maxCompared && walked < total) {
+      return { conflicts, isComplete: false };
+    }
+  }
+  return { conflicts, isComplete };
+}
+
+function directoryOf({ place: { prefix, described } }: Returning<unknown>): string {
+  return `${prefix}/${directories.get(described.resource)}/`;
+}
+
+/** Several API servers can store their objects in one etcd. */
+function identityOf({ prefix }: StoredPlace, { kind, text, ingressClass = '' }: Address): string {
+  return JSON.stringify([prefix, kind, text, ingressClass]);
+}
+
+// Finds out what will not be as it was when deleted Kubernetes objects return.
+
+export interface Obstacles extends ClaimedVolumes {
+  /** Volumes that no claim uses: Kubernetes deletes them, with their data, as soon as they return. */
+  readonly reclaimed: readonly Uint8Array[];
+  /**
+   * Objects that could not be decrypted, among custom resources that return with new uids. Kubernetes deletes those
+   * that such a resource owns, and its operator creates new ones: with new passwords.
+   */
+  readonly ownersUnknown: readonly Uint8Array[];
+  /** Addresses of Services and Ingresses that others have now. */
+  readonly conflicts: readonly AddressConflict[];
+  /** The keys of the namespaces and definitions that returning objects require, and that neither exist nor return. */
+  readonly required: readonly Uint8Array[];
+  /**
+   * Jobs that were not finished, and run again. Those of a CronJob are included: they do so regardless of its schedule.
+   */
+  readonly jobs: readonly Uint8Array[];
+  /** CronJobs that are not suspended. They start at once if they have missed a run. */
+  readonly cronJobs: readonly Uint8Array[];
+  /** Objects that were not checked, because they, or what they depend on, are encrypted or corrupted. */
+  readonly unknown: readonly Uint8Array[];
+  /** False if there can be more conflicts, because not all Services and Ingresses of the cluster could be compared. */
+  readonly isComplete: boolean;
+}
+
+/**
+ * Compares the objects of a plan with the cluster that they return to. Nothing is written.
+ * @throws {EtcdscopeError} whatever the readers throw; `cancelled`.
+ */
+export async function findObstacles(
+  { reader, codec }: ObjectSource,
+  target: ObjectSource,
+  { parts, uids }: Pick<RestorationPlan, 'parts' | 'uids'>,
+  options: CallOptions = {},
+): Promise<Obstacles> {
+  const planned = parts.flat().flatMap(each => {
+    const place = placeOfStoredKey(each.key, target.reader.etcdPrefixes);
+    return place ? [{ ...each, place }] : [];
+  });
+  const written: ObjectSource = {
+    reader,
+    codec: { plaintextOf: async (key, value) => replaceUids(await codec.plaintextOf(key, value), uids) },
+  };
+  const unknown: Uint8Array[] = [];
+  const read = async <Facts>(resource: string, factsOf: (object: JsonObject) => Facts) => {
+    const items = planned.filter(
+      ({ place: { described } }) => described.resource === resource && described.what !== 'customResource',
+    );
+    const found = await formerFacts(written, items, factsOf, options);
+    return found.flatMap(({ facts, ...item }) => {
+      if (facts === undefined) {
+        unknown.push(item.key);
+      }
+      return facts === undefined ? [] : [{ ...item, facts }];
+    });
+  };
+  const claims = await read('persistentvolumeclaims', claimFacts);
+  const volumes = await read('persistentvolumes', volumeFacts);
+  const addressed = [...(await read('services', addressesOf)), ...(await read('ingresses', addressesOf))];
+  const jobs = await read('jobs', isUnfinished);
+  const cronJobs = await read('cronjobs', object => objectAt(object, 'spec').suspend !== true);
+  const claimed = await findVolumes(target, claims, volumes, options);
+  const ownersIn = new Set(
+    planned.flatMap(({ place, exists }) =>
+      place.described.what === 'customResource' && !exists ? [place.described.namespace] : [],
+    ),
+  );
+  const ownersUnknown = planned.filter(
+    ({ links, exists, place }) => links.isUnreadable && !exists && ownersIn.has(place.described.namespace),
+  );
+  const returning = new Set(planned.map(({ key }) => keyText(key)));
+  const parents = planned
+    // The objects of OpenShift have their namespaces below a different prefix.
+    .flatMap(({ place, exists }) =>
+      exists || place.prefix === '/openshift.io' ? [] : Object.values(whatItDependsOn(place)),
+    )
+    .filter(key => !returning.has(keyText(key)));
+  const required = [...new Map(parents.map(key => [keyText(key), key])).values()];
+  const existing = await currentFacts(target, required, () => true, options).catch(error =>
+    throwUnless(error, 'auth.permissionDenied'),
+  );
+  return {
+    ...claimed,
+    required: required.filter(key => existing && !existing.has(keyText(key))),
+    ...(await findConflicts(target, addressed, returning, options)),
+    reclaimed: await findReclaimed(target, claims, volumes, claimed.bindings, options),
+    ownersUnknown: ownersUnknown.map(({ key }) => key),
+    jobs: jobs.filter(({ facts }) => facts).map(({ key }) => key),
+    cronJobs: cronJobs.filter(({ facts }) => facts).map(({ key }) => key),
+    unknown: [...unknown, ...claimed.unknown],
+  };
+}
+
+/** The conditions after which the controller starts no more Pods (k8s.io/api, batch/v1, JobConditionType). */
+const endings: ReadonlySet<unknown> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget']);
+
+function isUnfinished(object: JsonObject): boolean {
+  const conditions = objectsAt(object, 'status', 'conditions');
+  return (
+    objectAt(object, 'spec').suspend !== true &&
+    !conditions.some(({ type, status }) => endings.has(type) && status === 'True')
+  );
+}
