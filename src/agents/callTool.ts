@@ -6,9 +6,9 @@ import type { AnyCapability, RunContext, Sources } from '../capabilities/capabil
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
 import { Concealer } from '../capabilities/concealer';
-import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
-import { openAtRest } from '../capabilities/encryption/atRest/openAtRest';
-import { readKeyFile } from '../capabilities/encryption/atRest/readConfiguration';
+import type { AtRest } from '../capabilities/encryption/shared/atRestValues';
+import { openAtRest } from '../capabilities/encryption/shared/openAtRest';
+import { readKeyFile } from '../capabilities/encryption/shared/readConfiguration';
 import { type Host, runCapability } from '../capabilities/runCapability';
 import type { Source } from '../capabilities/source';
 import { isRecord, presentItems } from '../core/base/collections';

@@ -13,9 +13,9 @@ import type { ReportView } from '../report/reportView';
 import type { BackupAccess, BackupSource } from './backups/check/backupAccess';
 import type { Completeness } from './completeness';
 import type { Concealer } from './concealer';
-import type { AtRest } from './encryption/atRest/atRestValues';
+import type { AtRest } from './encryption/shared/atRestValues';
 import type { NodeAccess } from './nodeAccess';
-import type { Named, NameOptions } from './search/resolveName';
+import type { Named, NameOptions } from './search/shared/resolveName';
 import type { ClusterSource, FileSource, SnapshotSource, Source, SurvivingFiles } from './source';
 import type { SourceGap } from './sourceGaps';
 

@@ -10,7 +10,7 @@ import type { EtcdStore } from '../core/etcd/etcdStore';
 import { numberText } from '../report/messageText';
 import type { ReportSection, ReportView } from '../report/reportView';
 import type { Level } from '../report/verdict';
-import type { UndoableWrite } from './keys/undoableWrite';
+import type { UndoableWrite } from './keys/shared/undoableWrite';
 import type { ClusterSource } from './source';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';
 

@@ -23,8 +23,8 @@ import { registryOfKey } from '../core/kubernetes/registryPath';
 import { quoted } from '../report/keyInput';
 import { keysText, numberText } from '../report/messageText';
 import { field, type RunContext } from './capability';
-import { resolveRevision } from './history/resolveRevision';
-import { utcSpanText } from './history/timeSpanTexts';
+import { resolveRevision } from './resolveRevision';
+import { utcSpanText } from './timeSpanTexts';
 
 export const atField = () =>
   field.text(l10n.t('Reads as it was at a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.'));

@@ -7,7 +7,7 @@ import { prefixFromInput, quoted } from '../report/keyInput';
 import { shortened } from '../report/messageText';
 import type { AnyCapability, RunContext } from './capability';
 import { rangesOfInput } from './completeness';
-import type { Named, NameOptions } from './search/resolveName';
+import type { Named, NameOptions } from './search/shared/resolveName';
 import type { Source } from './source';
 
 type Input = Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ async function withResolvedPrefix<Given extends Input>(
   const other = typeof from === 'string' ? await given.openSource?.(from) : undefined;
   const hasScope = namespace !== undefined && /^[a-z]/i.test(prefix);
   const text = hasScope ? `${prefix} -n ${namespace}` : prefix;
-  const { resolveName } = await import('./search/resolveName');
+  const { resolveName } = await import('./search/shared/resolveName');
   const named = await resolveName(source, text, { other, hasScope, signal: given.signal });
   const { key, kind } = named;
   if (kind !== 'typed' && !hasScope) {
@@ -86,7 +86,7 @@ async function resolveFields(
   }
   // A single word is usually part of a name.
   if (use === 'query' && typed !== '' && /[ /]/.test(text) && (input.in ?? 'keys') === 'keys') {
-    const { meaningOfQuery } = await import('./search/resolveName');
+    const { meaningOfQuery } = await import('./search/shared/resolveName');
     const { full = typed } = await meaningOfQuery(source, typed, { signal: given.signal });
     return [{ ...input, [id]: full }, given];
   }
@@ -125,7 +125,7 @@ async function replaceName(
   const isKeyInScope =
     (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
   // This loads the schema, which the help and most checks do not need.
-  const { resolveName, resolveTypeList } = await import('./search/resolveName');
+  const { resolveName, resolveTypeList } = await import('./search/shared/resolveName');
   const options = { use, other, signal: given.signal, hasScope: scope !== '' && !isKeyInScope };
   // The prefix `/registry/pods/shop` would also select the namespace `shop-prod`.
   const isPrefix = input.prefix === true || id === 'prefix';

@@ -436,7 +436,7 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
     });
   }
   if (encryptionConfiguration !== undefined) {
-    const { readKeyFile } = await import('../capabilities/encryption/atRest');
+    const { readKeyFile } = await import('../capabilities/encryption/shared');
     await readKeyFile(resolve(encryptionConfiguration));
   }
 }

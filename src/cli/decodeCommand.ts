@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import type { RunContext } from '../capabilities/capability';
-import { decrypting } from '../capabilities/encryption/atRest/decrypting';
+import { decrypting } from '../capabilities/encryption/shared/decrypting';
 import { throwUnless } from '../core/base/errors';
 import { pipeName } from '../core/base/locations';
 import { readRegularFile } from '../core/base/regularFile';
@@ -67,7 +67,7 @@ async function openKeys({ options: { encryptionConfiguration }, signal }: Sessio
   if (encryptionConfiguration === undefined) {
     return undefined;
   }
-  const { openAtRest, readConfiguration } = await import('../capabilities/encryption/atRest');
+  const { openAtRest, readConfiguration } = await import('../capabilities/encryption/shared');
   const configuration = {
     id: '',
     name: '',

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
+import type { AtRest } from '../capabilities/encryption/shared/atRestValues';
 import { errorAbout } from '../capabilities/errorAbout';
 import type { Source } from '../capabilities/source';
 import { emptyBytes } from '../core/base/bytes';
@@ -103,7 +103,7 @@ export class Session {
   /** Returns what decrypts and encrypts the values of a connection. */
   async atRestOf(source: Source): Promise<AtRest> {
     const { encryptionConfigurationFile: file } = source.configuration;
-    const { openAtRest, readConfiguration } = await import('../capabilities/encryption/atRest');
+    const { openAtRest, readConfiguration } = await import('../capabilities/encryption/shared');
     if (file !== undefined) {
       // An invalid file fails the command. Otherwise, values would stay encrypted without an explanation.
       await readConfiguration(file, source.wholeReader);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { WriteHazards } from '../../src/capabilities/values/writeHazards';
+import { WriteHazards } from '../../src/capabilities/values/shared/writeHazards';
 import { bytesFromText } from '../../src/core/base/bytes';
 import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../src/core/etcd/openEtcd';

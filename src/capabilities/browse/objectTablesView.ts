@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../core/base/collections';
 import { nameText, numberText } from '../../report/messageText';
 import type { ReportSection, ReportView } from '../../report/reportView';
-import { utcTimeText } from '../history/timeSpanTexts';
 import { sourceHeader } from '../sourceFacts';
+import { utcTimeText } from '../timeSpanTexts';
 import { AlignedLines } from './alignedLines';
 import type { ObjectTable, ObjectTables } from './objectTables';
 

@@ -7,8 +7,8 @@ import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../
 import { endsConnection } from '../../core/etcd/watchKeys';
 import type { ObjectCells } from '../../core/inspection/valueTasks';
 import type { RunContext } from '../capability';
-import { utcTimeText } from '../history/timeSpanTexts';
 import { currentStore, type Source } from '../source';
+import { utcTimeText } from '../timeSpanTexts';
 import { AlignedLines } from './alignedLines';
 import { freshnessText } from './freshnessText';
 import {

@@ -18,7 +18,7 @@ import type { RepairRefusal } from '../../core/repair/repairPlan';
 import { type EarlierRepair, isOpen } from '../../core/repair/repairPlan';
 import { shortened } from '../../report/messageText';
 import { describeNodeStep } from '../../report/nodeStepTexts';
-import { utcTimeText } from '../history/timeSpanTexts';
+import { utcTimeText } from '../timeSpanTexts';
 import { describeAction, listNames, type RepairRequest, writeRepairCommand } from './repair/repairCommand';
 
 export interface RepairOffer {

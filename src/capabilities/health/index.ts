@@ -1,4 +1,6 @@
 /** The capabilities of this subject, and what `src/vscode/health` uses of their parts. */
+
+export { inOrderOfNames, memberKey, memberName } from '../memberFacts';
 export { healthCapability } from './checks/healthCapability';
 export {
   decideVerdict,
@@ -17,7 +19,6 @@ export { isThresholdName, parseThresholds, type ThresholdProblem } from './check
 export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';
 export { type ClusterView, clusterView, lastKnownView } from './members/dashboardView';
-export { inOrderOfNames, memberKey, memberName } from './members/memberFacts';
 export { membersCapability } from './members/membersCapability';
 export type { KnownMember } from './members/memberView';
 export { memberText, statusJson } from './members/statusJson';

@@ -21,6 +21,7 @@ import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { localSpanText, utcSpanText } from '../timeSpanTexts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
 import { readTimes, readUsers, spanOf } from './readTimes';
@@ -33,7 +34,6 @@ import {
   revisionRows,
   rowWords,
 } from './revisionRow';
-import { localSpanText, utcSpanText } from './timeSpanTexts';
 import { type WriteButton, writeButtons } from './writeButtons';
 
 const input = inputOf({

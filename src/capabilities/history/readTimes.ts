@@ -3,9 +3,9 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import { maxCreationDelay } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { timeOfRevision } from '../revisionTimes';
 import { type AuditContext, usersOf } from './auditUsers';
 import { changedFields, followsGap, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
-import { timeOfRevision } from './revisionTimes';
 
 /**
  * The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search

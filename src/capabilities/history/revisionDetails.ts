@@ -5,7 +5,7 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { describeChange, describeDecryptedChange, writeOrigin } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
-import type { AtRestValues } from '../encryption/atRest/atRestValues';
+import type { AtRestValues } from '../encryption/shared/atRestValues';
 import { followsGap, type RevisionDetails, type RevisionRow, type SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */

@@ -7,10 +7,10 @@ import type { ChangePlan } from '../../core/writes/changePlan';
 import { continueChanges } from '../../core/writes/moveKeys';
 import { keysText, numberText } from '../../report/messageText';
 import type { ApplyContext, ChangeOutcome, ClusterChange } from '../clusterChange';
-import { type ChangedCluster, withReason } from './changedCluster';
 import { outcomeSentences } from './outcomeSentences';
 import { recoveryNote, recoveryNoteOf } from './recoveryNote';
-import { canUndo, rangeAround, singleWrite, type UndoableWrite } from './undoableWrite';
+import { type ChangedCluster, withReason } from './shared/changedCluster';
+import { canUndo, rangeAround, singleWrite, type UndoableWrite } from './shared/undoableWrite';
 
 export interface PlanTexts {
   /** The title of the progress. */

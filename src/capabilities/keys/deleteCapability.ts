@@ -6,8 +6,8 @@ import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
 import { type Capability, field, inputOf } from '../capability';
 import { type ClusterChange, changeReport, noChange } from '../clusterChange';
 import { namespaceFields, objectField } from '../nameFields';
-import { writableCluster } from './changedCluster';
-import { keyDeletion, prefixDeletion } from './deletionChanges';
+import { writableCluster } from './shared/changedCluster';
+import { keyDeletion, prefixDeletion } from './shared/deletionChanges';
 
 const input = inputOf({
   key: objectField('change'),

@@ -16,9 +16,9 @@ import type { PlannedChange } from '../../core/writes/changePlan';
 import { namesOf } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
 import { lacksVersion, readDefinition, readNeighbors } from '../values/clusterObjects';
-import { breaksList } from '../values/documentFormat';
-import { misplaced, successorOf } from '../values/reviewWrite';
-import type { ChangedCluster } from './changedCluster';
+import { breaksList } from '../values/shared/documentFormat';
+import { misplaced, successorOf } from '../values/shared/reviewWrite';
+import type { ChangedCluster } from './shared/changedCluster';
 
 /** Each takes up to three requests. */
 const maxDirectories = 50;

@@ -10,9 +10,9 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { shortened } from '../../report/messageText';
 import { argument, type Capability, field, inputOf, required } from '../capability';
 import { type ClusterChange, changeReport } from '../clusterChange';
-import { writableCluster } from './changedCluster';
 import { keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
 import { overwriteLeasedField } from './runningProcesses';
+import { writableCluster } from './shared/changedCluster';
 import { skipValidationField } from './writeGate';
 
 const input = inputOf({

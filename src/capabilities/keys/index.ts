@@ -17,7 +17,8 @@ export {
 export { lockRelease } from './lockRelease';
 export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
-export { parseTimeToLive, timeToLiveChange } from './timeToLive';
+export { putCapability } from './shared/putCapability';
+export { parseTimeToLive, timeToLiveChange } from './shared/timeToLive';
 export { type UndoOutcome, undoChange } from './undoChange';
 export {
   binaryValueChange,

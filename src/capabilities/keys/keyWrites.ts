@@ -14,17 +14,17 @@ import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
-import { valueCodec } from '../encryption/atRest/connectionCodec';
+import { valueCodec } from '../encryption/shared/connectionCodec';
 import { describeWrite } from '../keyContent';
 import { applyingPlan, type PlanTexts } from './applyPlan';
-import { type ChangedCluster, undoLine } from './changedCluster';
-import { bypassLine, connectionLine, maxListedKeys } from './changeLines';
 import { firstUnreadable, formatNotes } from './formatNotes';
 import { hostNotes } from './hostNotes';
 import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leaseNotes';
-import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
 import { heldText, takenOverText, takeOver, withHeld } from './runningProcesses';
-import { canUndo } from './undoableWrite';
+import { type ChangedCluster, undoLine } from './shared/changedCluster';
+import { bypassLine, connectionLine, maxListedKeys } from './shared/changeLines';
+import { emptiedText, ownerlessText, recreatedText } from './shared/omittedObjects';
+import { canUndo } from './shared/undoableWrite';
 import { type GateOptions, gateChange } from './writeGate';
 
 /** The maximum total size of the values, in bytes. All of them are in memory until they are written. */

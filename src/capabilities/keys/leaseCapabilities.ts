@@ -10,8 +10,8 @@ import { argument, type Capability, field, inputOf, jsonFormat, required } from 
 import { type ClusterChange, changeReport, noChange, questionOf } from '../clusterChange';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import type { ClusterSource } from '../source';
-import { writableCluster } from './changedCluster';
-import { connectionLine, deletedList, kubernetesLine } from './changeLines';
+import { writableCluster } from './shared/changedCluster';
+import { connectionLine, deletedList, kubernetesLine } from './shared/changeLines';
 
 const isLeaseId = (value: unknown): value is string => typeof value === 'string' && /^-?[\da-f]{1,16}$/i.test(value);
 const idField = argument(field.text(l10n.t('The ID of a lease, in hexadecimal digits.'), isLeaseId));

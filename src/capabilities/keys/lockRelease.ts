@@ -3,8 +3,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import { quoted } from '../../report/keyInput';
 import { type ClusterChange, questionOf } from '../clusterChange';
 import type { ClusterSource } from '../source';
-import { connectionLine } from './changeLines';
 import { clientText, type HeldLock, type LockClient } from './lockClients';
+import { connectionLine } from './shared/changeLines';
 
 /**
  * Returns the change that takes a lock from its holder. Its `apply` throws `key.conflict` if that has released it.

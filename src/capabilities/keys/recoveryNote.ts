@@ -4,7 +4,7 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../core/writes/applyChanges';
 import { firstNames, nameText } from '../../report/messageText';
-import { detailsOfValue } from './objectDetails';
+import { detailsOfValue } from './shared/objectDetails';
 
 /** Maximum number of resources that the note names. */
 const maxNamed = 3;

@@ -10,13 +10,13 @@ import { quoted } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
 import type { ChangeOutcome, ChangeQuestion, ClusterChange } from '../clusterChange';
 import { type Lines, questionOf } from '../clusterChange';
-import type { AtRest } from '../encryption/atRest/atRestValues';
-import { valueCodec } from '../encryption/atRest/connectionCodec';
+import type { AtRest } from '../encryption/shared/atRestValues';
+import { valueCodec } from '../encryption/shared/connectionCodec';
 import type { ClusterSource } from '../source';
-import { connectionLine } from './changeLines';
-import { emptiedText, withoutOwnerText } from './omittedObjects';
 import { recoveryNote } from './recoveryNote';
-import type { UndoableWrite } from './undoableWrite';
+import { connectionLine } from './shared/changeLines';
+import { emptiedText, withoutOwnerText } from './shared/omittedObjects';
+import type { UndoableWrite } from './shared/undoableWrite';
 
 /** What Undo needs from the front end. */
 export interface UndoTarget {

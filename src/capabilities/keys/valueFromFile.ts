@@ -7,12 +7,12 @@ import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import type { ChangeQuestion, ClusterChange } from '../clusterChange';
 import { questionOf } from '../clusterChange';
-import type { WriteReview } from '../values/reviewWrite';
-import { reviewWrite } from '../values/reviewWrite';
-import type { CheckedWrite } from '../values/writeHazards';
+import type { WriteReview } from '../values/shared/reviewWrite';
+import { reviewWrite } from '../values/shared/reviewWrite';
+import type { CheckedWrite } from '../values/shared/writeHazards';
 import { singleOutcome } from './applyPlan';
-import { type ChangedCluster, objectReader } from './changedCluster';
-import { bypassLine, connectionLine, plaintextRefusal } from './changeLines';
+import { type ChangedCluster, objectReader } from './shared/changedCluster';
+import { bypassLine, connectionLine, plaintextRefusal } from './shared/changeLines';
 
 /** A file whose content replaces the value of a key. */
 export interface ValueFile {

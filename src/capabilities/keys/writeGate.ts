@@ -6,8 +6,8 @@ import { field } from '../capability';
 import { type ChangeOutcome, type ClusterChange, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
 import type { Hazard } from '../values/hazard';
-import { type CheckedWrites, WriteHazards } from '../values/writeHazards';
-import type { ChangedCluster } from './changedCluster';
+import { type CheckedWrites, WriteHazards } from '../values/shared/writeHazards';
+import type { ChangedCluster } from './shared/changedCluster';
 
 export interface GateOptions extends CallOptions {
   /** True to also write what a hazard blocks. */

@@ -7,13 +7,13 @@ import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } 
 import { keysText, numberText } from '../../report/messageText';
 import type { ApplyContext } from '../clusterChange';
 import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../clusterChange';
-import { type ChangedCluster, undoLine, withReason } from '../keys/changedCluster';
-import { bypassLine, connectionLine } from '../keys/changeLines';
 import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
-import { writesOfRewrite } from '../keys/plannedWrites';
-import { maxUndoBytes, rangeAround } from '../keys/undoableWrite';
+import { type ChangedCluster, undoLine, withReason } from '../keys/shared/changedCluster';
+import { bypassLine, connectionLine } from '../keys/shared/changeLines';
+import { writesOfRewrite } from '../keys/shared/plannedWrites';
+import { maxUndoBytes, rangeAround } from '../keys/shared/undoableWrite';
 import { gateChange } from '../keys/writeGate';
-import { skippedSentences } from './skippedValues';
+import { skippedSentences } from './shared/skippedValues';
 
 export interface ConfirmedReplacements extends RewriteRequest {
   /** The size of all values before and after, in bytes. */

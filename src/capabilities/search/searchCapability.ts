@@ -21,8 +21,8 @@ import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { type KeyQuery, keyQuery } from './keyQuery';
-import { noMatchReason } from './noMatchReason';
+import { type KeyQuery, keyQuery } from './shared/keyQuery';
+import { noMatchReason } from './shared/noMatchReason';
 import { allSearched, fieldHint, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({

@@ -11,7 +11,7 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { isJsonObject, type JsonObject, objectsAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
-import type { AtRestValues } from '../encryption/atRest/atRestValues';
+import type { AtRestValues } from '../encryption/shared/atRestValues';
 
 export interface ObjectSource {
   /** Undefined while the cluster is not connected. */

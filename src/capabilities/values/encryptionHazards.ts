@@ -7,8 +7,8 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { StoredPlace } from '../../core/kubernetes/registryObjects';
 import { namesOf } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import type { Encryption, Protection } from '../encryption/atRest/atRestValues';
-import { findResourceDirectory, isEncryptionInUse, plaintextProvider } from '../encryption/atRest/encryptionInUse';
+import type { Encryption, Protection } from '../encryption/shared/atRestValues';
+import { findResourceDirectory, isEncryptionInUse, plaintextProvider } from '../encryption/shared/encryptionInUse';
 import { type Hazard, unlessDenied } from './hazard';
 
 /** Values of one resource that are encrypted alike. */

@@ -2,4 +2,3 @@
 export { brokenSentence } from './brokenSentence';
 export { readDefinition, readNames } from './clusterObjects';
 export { editProblemSentence } from './editProblemSentence';
-export { putCapability } from './putCapability';

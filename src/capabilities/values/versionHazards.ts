@@ -7,7 +7,7 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { isUsualStorageVersion } from '../../core/kubernetes/schema';
 import { namesOf } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import { findResourceDirectory } from '../encryption/atRest/encryptionInUse';
+import { findResourceDirectory } from '../encryption/shared/encryptionInUse';
 import { type Hazard, unlessDenied } from './hazard';
 
 /** Objects of one built-in resource with the same unusual apiVersion. */

@@ -19,10 +19,10 @@ import { numberText, numberTexts, shortened } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
-import { resolveRevision } from '../history/resolveRevision';
 import { describeWrite } from '../keyContent';
 import { collectPage, type Listed, limitField, pageText } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
+import { resolveRevision } from '../resolveRevision';
 import type { ClusterSource } from '../source';
 
 const defaultSeconds = 5;

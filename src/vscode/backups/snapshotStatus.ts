@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { AnswerOf } from '../../capabilities/answer';
 import { snapshotStatusCapability } from '../../capabilities/backups';
-import { fileOverview } from '../../capabilities/health/overview/fileOverview';
+import { fileOverview } from '../../capabilities/health/shared/fileOverview';
 import type { Opened } from '../../capabilities/runCapability';
 import { throwUnless } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
+import { detailSentences, detailTexts } from '../../capabilities/keys/shared/objectDetailTexts';
 import { presentItems } from '../../core/base/collections';
 import { maxDocumentKey } from '../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { problemsOf } from '../../capabilities/recovery/logActivity/logProblems';
+import { problemsOf } from '../../capabilities/recovery/shared/logProblems';
 import type { Corruption, FileChange, Source } from '../../capabilities/source';
 import { sourceGaps } from '../../capabilities/sourceGaps';
 import { presentItems } from '../../core/base/collections';

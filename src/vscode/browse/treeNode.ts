@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { ObjectDetails } from '../../capabilities/keys/objectDetails';
+import type { ObjectDetails } from '../../capabilities/keys/shared/objectDetails';
 import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
 import { firstNotBefore } from '../../core/base/collections';
 import type { EtcdscopeError } from '../../core/base/errors';

@@ -1,7 +1,7 @@
 /** The commands that give a connection the keys to its encrypted values. */
 
 import * as l10n from '@vscode/l10n';
-import { type KeyFile, readKeyFile } from '../../capabilities/encryption/atRest/readConfiguration';
+import { type KeyFile, readKeyFile } from '../../capabilities/encryption/shared/readConfiguration';
 import { isRecord } from '../../core/base/collections';
 import type { KmsProvider } from '../../core/encryption/encryptionConfiguration';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Urgency } from '../../capabilities/health/overview/clusterSummary';
+import type { Urgency } from '../../capabilities/health/shared/clusterSummary';
 import { presentItems } from '../../core/base/collections';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';

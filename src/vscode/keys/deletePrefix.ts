@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { prefixDeletion } from '../../capabilities/keys/deletionChanges';
+import { prefixDeletion } from '../../capabilities/keys/shared/deletionChanges';
 import { throwUnless } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
-import { skippedSentences } from '../../capabilities/search/skippedValues';
+import type { ChangedCopies } from '../../capabilities/keys/shared/keyMoves';
+import { skippedSentences } from '../../capabilities/search/shared/skippedValues';
 import { concatBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { MoveRequest } from '../../core/writes/changeJournal';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { kubernetesLine } from '../../capabilities/keys/changeLines';
-import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
-import { keyMove } from '../../capabilities/keys/keyMoves';
+import { kubernetesLine } from '../../capabilities/keys/shared/changeLines';
+import type { ChangedCopies } from '../../capabilities/keys/shared/keyMoves';
+import { keyMove } from '../../capabilities/keys/shared/keyMoves';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';

@@ -10,8 +10,8 @@ import {
   type ValueFile,
   valueFileQuestion,
 } from '../../capabilities/keys';
-import type { ChangedCluster } from '../../capabilities/keys/changedCluster';
-import { maxValueFileBytes } from '../../capabilities/keys/changedCluster';
+import type { ChangedCluster } from '../../capabilities/keys/shared/changedCluster';
+import { maxValueFileBytes } from '../../capabilities/keys/shared/changedCluster';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Answer } from '../../capabilities/answer';
 import type { Capability, Sources } from '../../capabilities/capability';
-import type { AtRest } from '../../capabilities/encryption/atRest/atRestValues';
+import type { AtRest } from '../../capabilities/encryption/shared/atRestValues';
 import { type Host, type Opened, runCapability } from '../../capabilities/runCapability';
 import type { Button } from '../../report/buttons';
 import { shortened } from '../../report/messageText';

@@ -1,12 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import {
-  type JournalEntry,
-  journalEntries,
-  maxEntries,
-  maxSentence,
-} from '../../capabilities/history/whatChanged/journal';
-import { conditionSentences } from '../../capabilities/history/whatChanged/journalSentences';
+import { type JournalEntry, journalEntries, maxEntries, maxSentence } from '../../capabilities/history/shared/journal';
+import { conditionSentences } from '../../capabilities/history/shared/journalSentences';
 import { presentItems } from '../../core/base/collections';
 import { DisposableOwner, Emitter } from '../../core/base/disposable';
 import type { ClusterCondition } from '../../core/health/memberState';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
-import { revisionAtTime, timesSince } from '../../capabilities/history/revisionTimes';
+import { parseRevision, parseTime } from '../../capabilities/resolveRevision';
+import { revisionAtTime, timesSince } from '../../capabilities/revisionTimes';
 import { presentItems } from '../../core/base/collections';
 import { readableReader } from '../shared/connections/connectedSource';
 import { findingRevision, timeProblem } from '../shared/dialogs/askRevision';

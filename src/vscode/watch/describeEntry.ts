@@ -1,4 +1,4 @@
-import type { OpenedValue, OpenOptions } from '../../capabilities/encryption/atRest/atRestValues';
+import type { OpenedValue, OpenOptions } from '../../capabilities/encryption/shared/atRestValues';
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRestLabel';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/describeChange';

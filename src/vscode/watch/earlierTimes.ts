@@ -1,4 +1,4 @@
-import { shortTimeSpan } from '../../capabilities/history/timeSpanTexts';
+import { shortTimeSpan } from '../../capabilities/timeSpanTexts';
 import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import { textLanguage } from '../../report/messageText';
 

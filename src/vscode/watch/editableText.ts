@@ -1,4 +1,4 @@
-import { isKubernetesObject, isListedByApiServer } from '../../capabilities/values/documentFormat';
+import { isKubernetesObject, isListedByApiServer } from '../../capabilities/values/shared/documentFormat';
 import { bytesFromText, equalBytes } from '../../core/base/bytes';
 import type { KeyValue } from '../../core/base/keyValue';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -1,4 +1,4 @@
-import { keyQuery } from '../../capabilities/search/keyQuery';
+import { keyQuery } from '../../capabilities/search/shared/keyQuery';
 import { equalBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { detailsOfPlainKey } from '../../capabilities/keys/objectDetails';
-import { isListedByApiServer } from '../../capabilities/values/documentFormat';
+import { detailsOfPlainKey } from '../../capabilities/keys/shared/objectDetails';
+import { isListedByApiServer } from '../../capabilities/values/shared/documentFormat';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import type { DescribedChange } from '../../core/kubernetes/describeChange';
 import { textAt } from '../../core/kubernetes/json';

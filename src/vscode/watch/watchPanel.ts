@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { timeOfRevision } from '../../capabilities/history/revisionTimes';
+import { timeOfRevision } from '../../capabilities/revisionTimes';
 import { yieldIfDue } from '../../core/base/concurrency';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';

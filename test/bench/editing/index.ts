@@ -9,8 +9,8 @@
 import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeDocument } from '../../../src/capabilities/values/encodeDocument';
-import { reviewWrite } from '../../../src/capabilities/values/reviewWrite';
+import { encodeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
+import { reviewWrite } from '../../../src/capabilities/values/shared/reviewWrite';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { ObjectText, shapeOfKind } from '../../../src/core/kubernetes/fieldShapes';

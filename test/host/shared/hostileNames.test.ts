@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
-import { detailTexts } from '../../../src/capabilities/keys/objectDetailTexts';
+import { detailTexts } from '../../../src/capabilities/keys/shared/objectDetailTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { describeChange } from '../../../src/core/kubernetes/describeChange';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';

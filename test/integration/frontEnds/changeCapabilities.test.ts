@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
 import { type ClusterChange, changeReport } from '../../../src/capabilities/clusterChange';
-import { openAtRest } from '../../../src/capabilities/encryption/atRest/openAtRest';
+import { openAtRest } from '../../../src/capabilities/encryption/shared/openAtRest';
 import { knownRegistries } from '../../../src/capabilities/knownRegistries';
 import type { Host } from '../../../src/capabilities/runCapability';
 import { clusterSource } from '../../../src/capabilities/source';

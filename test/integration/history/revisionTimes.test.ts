@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { resolveRevision } from '../../../src/capabilities/history/resolveRevision';
-import { timeOfRevision, timesSince } from '../../../src/capabilities/history/revisionTimes';
+import { resolveRevision } from '../../../src/capabilities/resolveRevision';
+import { timeOfRevision, timesSince } from '../../../src/capabilities/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';

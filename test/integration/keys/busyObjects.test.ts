@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import type { ClusterChange } from '../../../src/capabilities/clusterChange';
-import { type ChangedCluster, objectReader, writableCluster } from '../../../src/capabilities/keys/changedCluster';
-import { keyDeletion, prefixDeletion } from '../../../src/capabilities/keys/deletionChanges';
-import { keyMove } from '../../../src/capabilities/keys/keyMoves';
-import { singleWrite } from '../../../src/capabilities/keys/undoableWrite';
+import {
+  type ChangedCluster,
+  objectReader,
+  writableCluster,
+} from '../../../src/capabilities/keys/shared/changedCluster';
+import { keyDeletion, prefixDeletion } from '../../../src/capabilities/keys/shared/deletionChanges';
+import { keyMove } from '../../../src/capabilities/keys/shared/keyMoves';
+import { singleWrite } from '../../../src/capabilities/keys/shared/undoableWrite';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText, emptyBytes, equalBytes } from '../../../src/core/base/bytes';
 import { throwUnless } from '../../../src/core/base/errors';

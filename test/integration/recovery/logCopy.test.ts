@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describeLogCopy } from '../../../src/capabilities/recovery/logActivity/logCopy';
+import { describeLogCopy } from '../../../src/capabilities/logCopy';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { startEtcd } from '../../support/etcd';
 

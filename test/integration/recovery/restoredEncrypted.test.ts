@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { AtRestValues } from '../../../src/capabilities/encryption/atRest/atRestValues';
-import { valueCodec } from '../../../src/capabilities/encryption/atRest/connectionCodec';
+import type { AtRestValues } from '../../../src/capabilities/encryption/shared/atRestValues';
+import { valueCodec } from '../../../src/capabilities/encryption/shared/connectionCodec';
 import { listComparison } from '../../../src/capabilities/recovery/compare/compareSources';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type NameOptions, resolveName } from '../../../src/capabilities/search/resolveName';
+import { type NameOptions, resolveName } from '../../../src/capabilities/search/shared/resolveName';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
 import { writerKey } from '../../../src/core/etcd/writerKey';

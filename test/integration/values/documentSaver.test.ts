@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ObjectForm } from '../../../src/capabilities/values/documentFormat';
+import type { ObjectForm } from '../../../src/capabilities/values/shared/documentFormat';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import type { KeyValue } from '../../../src/core/base/keyValue';

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { revisionAtTime } from '../../../src/capabilities/history/revisionTimes';
+import { revisionAtTime } from '../../../src/capabilities/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { detailsOfPlainKey } from '../../../src/capabilities/keys/objectDetails';
+import { detailsOfPlainKey } from '../../../src/capabilities/keys/shared/objectDetails';
 import { type JsonValue, textAt } from '../../../src/core/kubernetes/json';
 import {
   type Cell,

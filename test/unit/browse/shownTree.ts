@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { ObjectDetails } from '../../../src/capabilities/keys/objectDetails';
-import { detailTexts } from '../../../src/capabilities/keys/objectDetailTexts';
+import type { ObjectDetails } from '../../../src/capabilities/keys/shared/objectDetails';
+import { detailTexts } from '../../../src/capabilities/keys/shared/objectDetailTexts';
 import type { Source } from '../../../src/capabilities/source';
 import { DisposableStore, Emitter } from '../../../src/core/base/disposable';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConnectionVault } from '../../../src/capabilities/encryption/atRest/connectionVault';
+import { ConnectionVault } from '../../../src/capabilities/encryption/shared/connectionVault';
 
 const text = (resource: string) =>
   `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [${resource}], providers: [{identity: {}}]}]}`;

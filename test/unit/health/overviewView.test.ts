@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
-import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/overview/clusterSummary';
 import {
   type ClusterKnowledge,
   isHealthOvertaken,
   overviewView,
 } from '../../../src/capabilities/health/overview/overviewView';
-import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/overview/savedResults';
 import { encryptionTile, recountedAudit } from '../../../src/capabilities/health/overview/savedTiles';
+import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/shared/clusterSummary';
+import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/shared/savedResults';
 import { known } from '../../../src/core/health/healthFacts';
 import { knowledge } from '../../support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';

@@ -6,7 +6,7 @@ import {
   whatChangedCapability,
   whyCapability,
 } from '../../../src/capabilities/history';
-import { resolveName } from '../../../src/capabilities/search/resolveName';
+import { resolveName } from '../../../src/capabilities/search/shared/resolveName';
 import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { textOfReport } from '../../../src/report/writers/reportText';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { revisionAtTime, timeOfRevision } from '../../../src/capabilities/history/revisionTimes';
-import { utcSpanText } from '../../../src/capabilities/history/timeSpanTexts';
+import { revisionAtTime, timeOfRevision } from '../../../src/capabilities/revisionTimes';
+import { utcSpanText } from '../../../src/capabilities/timeSpanTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { jsonLine } from '../../../src/report/writers/dataFormats';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { detailsOfValue } from '../../../src/capabilities/keys/objectDetails';
+import { detailsOfValue } from '../../../src/capabilities/keys/shared/objectDetails';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { storedKeys } from '../../support/kubernetesA';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copyCommand } from '../../../src/capabilities/recovery/logActivity/logCopy';
+import { copyCommand } from '../../../src/capabilities/logCopy';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { finalizeCommand } from '../../../src/core/kubernetes/registryObjects';
 import { etcdctlCommand } from '../../../src/report/etcdctlCommand';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type KeyMatch, keyQuery } from '../../../src/capabilities/search/keyQuery';
+import { type KeyMatch, keyQuery } from '../../../src/capabilities/search/shared/keyQuery';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { keyPattern } from '../../../src/core/keyspace/keyPattern';
 import { keyText } from '../../../src/core/keyspace/keyText';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { gzipSync } from 'node:zlib';
-import { readHashedConfiguration, readKeyFile } from '../../../src/capabilities/encryption/atRest/readConfiguration';
+import { readHashedConfiguration, readKeyFile } from '../../../src/capabilities/encryption/shared/readConfiguration';
 import { exportedKeys } from '../../../src/capabilities/keys';
 import { readSchemaFile } from '../../../src/core/kubernetes/internal/messages/readSchemaFile';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
+import { groupBy } from '../../../src/core/base/collections';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 const base = ['src/core/base'];
@@ -65,48 +66,6 @@ const importersOfPackage: Readonly<Record<string, readonly string[]>> = {
 const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(name => name !== 'shared');
 
 /**
- * What VS Code may import from a subject of `src/capabilities`. Only the subject of the same name imports its
- * `index.ts`. These files are for all, as are those at the top of `src/capabilities`.
- */
-const entryFiles: Readonly<Record<string, readonly string[]>> = {
-  backups: ['rebuild/earlierMoment'],
-  encryption: [
-    'atRest',
-    'atRest/atRestValues',
-    'atRest/connectionCodec',
-    'atRest/decrypting',
-    'atRest/encryptionInUse',
-    'atRest/readConfiguration',
-  ],
-  health: ['overview/clusterSummary', 'overview/fileOverview', 'overview/savedResults'],
-  history: [
-    'blame/blameTexts',
-    'blame/keyStates',
-    'historyStart',
-    'resolveRevision',
-    'revisionTimes',
-    'timeSpanTexts',
-    'whatChanged/journal',
-    'whatChanged/journalSentences',
-  ],
-  keys: [
-    'changeLines',
-    'changedCluster',
-    'deletionChanges',
-    'keyMoves',
-    'objectDetailTexts',
-    'objectDetails',
-    'omittedObjects',
-    'plannedWrites',
-    'timeToLive',
-    'undoableWrite',
-  ],
-  recovery: ['logActivity/logProblems'],
-  search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName', 'skippedValues'],
-  values: ['documentFormat', 'encodeDocument', 'putCapability', 'reviewWrite', 'writeHazards'],
-};
-
-/**
  * The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the
  * package.
  */
@@ -123,7 +82,7 @@ const loadedOnFirstUse = {
     'src/vscode/shared/connections/firstChange',
   ],
   'other large packages': [
-    'src/capabilities/encryption/atRest',
+    'src/capabilities/encryption/shared',
     'src/cli/serveMcp',
     'src/core/kubernetes/messagePack',
     'src/core/kubernetes/messageDocument',
@@ -142,7 +101,7 @@ const loadedOnFirstUse = {
   ],
   'the start of a command': [
     'src/capabilities/laterSubjects',
-    'src/capabilities/search/resolveName',
+    'src/capabilities/search/shared/resolveName',
     'src/cli/program',
     'src/report/errors/plainSentence',
   ],
@@ -225,6 +184,32 @@ const rulesFor = (folder: string) => mayImport[folder] ?? mayImport[`${dirname(f
 const isIn = (file: string, folder: string) => file === folder || file.startsWith(`${folder}/`);
 const described = ({ from, specifier }: Import) => `${from} imports ${specifier}`;
 
+/** Returns undefined outside of `src/capabilities`, and for the files at its top, which are for all subjects. */
+function subjectOf(path: string): string | undefined {
+  const name = /^src\/capabilities\/([^/]+)/.exec(path)?.[1];
+  return subjects.find(subject => subject === name);
+}
+
+function findCircles(edges: readonly (readonly [from: string, to: string])[]): readonly string[] {
+  const edgesFrom = groupBy(edges, ([from]) => from);
+  const done = new Set<string>();
+  const circles = new Set<string>();
+  const follow = (name: string, path: readonly string[]): void => {
+    if (path.includes(name)) {
+      circles.add([...path.slice(path.indexOf(name)), name].join(' → '));
+    } else if (!done.has(name)) {
+      for (const [, to] of edgesFrom.get(name) ?? []) {
+        follow(to, [...path, name]);
+      }
+      done.add(name);
+    }
+  };
+  for (const name of edgesFrom.keys()) {
+    follow(name, []);
+  }
+  return [...circles];
+}
+
 describe('the imports', () => {
   it('follow the layers', () => {
     const wrong = imports.filter(({ from, to }) => {
@@ -264,23 +249,24 @@ describe('the imports', () => {
     assert.deepEqual(wrong.map(described), []);
   });
 
-  it('take only the entry files of capabilities into VS Code', () => {
-    const used = new Set<string>();
+  it('take into VS Code only the index of the same subject of capabilities, and the shared folders', () => {
     const wrong = imports.filter(({ from, to = '' }) => {
-      const [, subject = '', path] = /^src\/capabilities\/([^/]+)(?:\/(.*))?$/.exec(to) ?? [];
-      if (!isIn(from, 'src/vscode') || (path === undefined && !subjects.includes(subject))) {
+      const subject = subjectOf(to);
+      if (!isIn(from, 'src/vscode') || subject === undefined || isIn(to, `src/capabilities/${subject}/shared`)) {
         return false;
       }
-      used.add(`${subject}/${path}`);
-      return path === undefined ? !isIn(from, `src/vscode/${subject}`) : !entryFiles[subject]?.includes(path);
+      return to !== `src/capabilities/${subject}` || !isIn(from, `src/vscode/${subject}`);
     });
     assert.deepEqual(wrong.map(described), []);
-    const listed = Object.entries(entryFiles).flatMap(([subject, paths]) => paths.map(path => `${subject}/${path}`));
-    assert.deepEqual(
-      listed.filter(path => !used.has(path)),
-      [],
-      'These are no longer needed.',
-    );
+  });
+
+  it('have no circles between the subjects of capabilities', () => {
+    const edges = imports.flatMap(({ from, to = '' }) => {
+      const user = subjectOf(from);
+      const used = subjectOf(to);
+      return user && used && user !== used ? [[user, used] as const] : [];
+    });
+    assert.deepEqual(findCircles(edges), []);
   });
 
   it('give the writer of a source only to the files that ask the question of a change, and to saving', () => {
@@ -347,28 +333,10 @@ describe('the imports', () => {
 
   it('have no circles, not even of types', () => {
     const files = new Set(imports.map(({ from }) => from));
-    const next = new Map<string, string[]>();
-    for (const { from, to } of imports) {
+    const edges = imports.flatMap(({ from, to }) => {
       const file = [`${to}.ts`, `${to}/index.ts`].find(name => files.has(name));
-      if (file) {
-        next.set(from, [...(next.get(from) ?? []), file]);
-      }
-    }
-    const done = new Set<string>();
-    const circles: string[] = [];
-    const follow = (file: string, path: readonly string[]): void => {
-      if (path.includes(file)) {
-        circles.push([...path.slice(path.indexOf(file)), file].join(' → '));
-      } else if (!done.has(file)) {
-        for (const each of next.get(file) ?? []) {
-          follow(each, [...path, file]);
-        }
-        done.add(file);
-      }
-    };
-    for (const file of files) {
-      follow(file, []);
-    }
-    assert.deepEqual(circles, []);
+      return file ? [[from, file] as const] : [];
+    });
+    assert.deepEqual(findCircles(edges), []);
   });
 });

@@ -1,7 +1,7 @@
 /** Checked by the compiler, and never run: what VS Code can reach has no method that changes a cluster. */
 
 import type { ApplyContext } from '../../../src/capabilities/clusterChange';
-import type { ChangedCluster } from '../../../src/capabilities/keys/changedCluster';
+import type { ChangedCluster } from '../../../src/capabilities/keys/shared/changedCluster';
 import type { ClusterSource } from '../../../src/capabilities/source';
 import { applyChanges, type ChangePlan, type Plan, runPlan } from '../../../src/core';
 import type { liveStore } from '../../../src/vscode/shared/connections/connectedSource';

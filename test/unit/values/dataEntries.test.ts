@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { encodeDocument } from '../../../src/capabilities/values/encodeDocument';
+import { encodeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';

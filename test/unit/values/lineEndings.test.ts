@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { positionOfByte } from '../../../src/capabilities/values/encodeDocument';
 import { keepLineEndings } from '../../../src/capabilities/values/lineEndings';
+import { positionOfByte } from '../../../src/capabilities/values/shared/encodeDocument';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 
 describe('keepLineEndings', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { encodeDocument, mergeDocument } from '../../../src/capabilities/values/encodeDocument';
+import { encodeDocument, mergeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { presentItems } from '../../../src/core/base/collections';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';

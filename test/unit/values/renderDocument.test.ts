@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { maxShown, type ObjectForm } from '../../../src/capabilities/values/documentFormat';
+import { maxShown, type ObjectForm } from '../../../src/capabilities/values/shared/documentFormat';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';

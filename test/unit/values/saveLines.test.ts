@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Remark } from '../../../src/capabilities/values/reviewWrite';
+import type { Remark } from '../../../src/capabilities/values/shared/reviewWrite';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { bypassLines } from '../../../src/vscode/values/saving/saveLines';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { detailsOfPlainKey } from '../../../src/capabilities/keys/objectDetails';
+import { detailsOfPlainKey } from '../../../src/capabilities/keys/shared/objectDetails';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { editableText } from '../../../src/vscode/watch/editableText';

@@ -7,7 +7,7 @@ import type { ReportSection, ReportView } from '../../../report/reportView';
 import { againAction, exportAction, offeredActions, type ReportAction } from '../../../report/reportView';
 import { sentencesOf } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
-import { utcTimeText } from '../../history/timeSpanTexts';
+import { utcTimeText } from '../../timeSpanTexts';
 import type { BackupCheck } from './backupAccess';
 import { type BackupSurvey, type CheckedBackup, describeFileState, isExamined, isUsable } from './surveyBackups';
 

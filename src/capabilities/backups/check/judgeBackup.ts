@@ -11,8 +11,8 @@ import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
 import type { JobOptions } from '../../../core/snapshot/runJob';
 import type { KineOrigin, SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { keysText, numberText, shortened } from '../../../report/messageText';
-import { utcTimeText } from '../../history/timeSpanTexts';
 import { describeLeftOut } from '../../leftOutParts';
+import { utcTimeText } from '../../timeSpanTexts';
 import { statusReport } from '../status/statusReport';
 import type { BackupCheck, Judgment } from './backupAccess';
 

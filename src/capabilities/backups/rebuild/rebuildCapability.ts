@@ -4,7 +4,7 @@ import { isCertain } from '../../../core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
-import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
+import { parseRevision, parseTime, type ResolvedRevision, resolveRevision } from '../../resolveRevision';
 import type { SurvivingFiles } from '../../source';
 import { findUsersFrom, listFaults } from './backupFaults';
 import { type RebuildButton, type Rebuilt, rebuildView } from './rebuildView';

@@ -22,7 +22,7 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { goodIfSeen, type Level } from '../../../report/verdict';
-import { utcTimeText } from '../../history/timeSpanTexts';
+import { utcTimeText } from '../../timeSpanTexts';
 import { digestText } from '../digestText';
 
 export interface Rebuilt extends RebuildAccount {

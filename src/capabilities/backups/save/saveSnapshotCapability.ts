@@ -20,8 +20,8 @@ import type { ConnectionConfiguration } from '../../../report/connectionConfigur
 import { bytesText, nameText } from '../../../report/messageText';
 import { goodIfSeen } from '../../../report/verdict';
 import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';
-import { readConfiguration } from '../../encryption/atRest/readConfiguration';
-import { memberNamed } from '../../health/members/memberFacts';
+import { readConfiguration } from '../../encryption/shared/readConfiguration';
+import { memberNamed } from '../../memberFacts';
 import type { ClusterSource } from '../../source';
 import { type SavedResult, savedText } from './savedSnapshotText';
 

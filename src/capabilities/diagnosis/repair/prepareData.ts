@@ -28,7 +28,7 @@ import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBack
 import { findUsersFrom, listFaults } from '../../backups/rebuild/backupFaults';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
 import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
-import { timeOfRevision } from '../../history/revisionTimes';
+import { timeOfRevision } from '../../revisionTimes';
 import type { SurvivingFiles } from '../../source';
 import { listNames } from './repairCommand';
 import type { NodeSession, Survey } from './surveyNodes';

@@ -32,8 +32,8 @@ import {
 } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import type { Lines } from '../../clusterChange';
-import { utcTimeText } from '../../history/timeSpanTexts';
 import type { ChangeButton, ChangeRun, ChangeView } from '../../longChange';
+import { utcTimeText } from '../../timeSpanTexts';
 import { listSides, writeComparison } from '../competingData';
 import { describeCause, describeSymptom } from '../describeCause';
 import { diagnosisView } from '../diagnosisView';

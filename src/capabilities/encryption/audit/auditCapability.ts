@@ -17,7 +17,7 @@ import { type Capability, field, inputOf, jsonFormat, type RunContext } from '..
 import type { Source } from '../../source';
 import { isOfKine } from '../../sourceFacts';
 import { isCorruptedSnapshot } from '../../sourceGaps';
-import { readConfiguration } from '../atRest/readConfiguration';
+import { readConfiguration } from '../shared/readConfiguration';
 import { type AuditedCluster, type AuditOutcome, auditDocument } from './auditDocument';
 import { type AuditedObjects, auditObjects } from './auditObjects';
 import { AuditRows } from './auditRows';

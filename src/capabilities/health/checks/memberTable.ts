@@ -7,7 +7,7 @@ import { problemText } from '../../../report/errors/problemText';
 import { bytesText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
-import { readTimeText, roundTripText } from '../members/memberFacts';
+import { readTimeText, roundTripText } from '../../memberFacts';
 import type { HealthResult } from './healthOutcome';
 import { byName, type Wording } from './healthView';
 import { shareText } from './texts/measureText';

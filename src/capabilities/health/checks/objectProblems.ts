@@ -15,9 +15,9 @@ import { Deadline } from '../../../core/health/memberState';
 import type { LeftoverReason } from '../../../core/inspection/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { RunContext } from '../../capability';
-import { findLeftoversIn } from '../../maintenance/leftovers/undecryptable';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
+import { findLeftoversIn } from '../../values/undecryptable';
 
 /**
  * Reading and decoding this takes about five seconds. A health check must not be what overloads a cluster in trouble.

@@ -11,7 +11,7 @@ import { bytesText, nameText, numberText, textLanguage } from '../../../report/m
 import { quantityText } from '../../../report/quantityText';
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import type { Verdict } from '../../../report/verdict';
-import { memberName } from '../members/memberFacts';
+import { memberName } from '../../memberFacts';
 
 type LoadedMember = MeasuredLoad & { readonly name: string };
 

@@ -11,7 +11,7 @@ import { shortened } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import type { Level } from '../../../report/verdict';
-import { memberIdText, memberName } from './memberFacts';
+import { memberIdText, memberName } from '../../memberFacts';
 import type { ViewContext } from './viewContext';
 
 const maxNotes = 20;

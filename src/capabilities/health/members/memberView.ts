@@ -10,8 +10,8 @@ import { type FactName, type FactView, factNames, type MemberView } from '../../
 import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
-import { localTime } from '../../history/timeSpanTexts';
-import { isRefused, memberIdText, memberKey, memberName, readTimeText, roundTripText } from './memberFacts';
+import { isRefused, memberIdText, memberKey, memberName, readTimeText, roundTripText } from '../../memberFacts';
+import { localTime } from '../../timeSpanTexts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';
 import { chooseLevel, rateConcerns, type ViewContext } from './viewContext';

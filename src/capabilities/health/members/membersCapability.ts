@@ -11,9 +11,9 @@ import type { ReportFinding, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen } from '../../../report/verdict';
 import type { Capability } from '../../capability';
+import { inOrderOfNames } from '../../memberFacts';
 import { thresholdsInput } from '../checks/healthCapability';
 import { type ClusterView, clusterView } from './dashboardView';
-import { inOrderOfNames } from './memberFacts';
 import { statusJson } from './statusJson';
 
 interface Members {

@@ -31,8 +31,8 @@ import { nameText, numberText, numberTexts, textLanguage } from '../../../report
 import { nameCommand } from '../../../report/nameCommand';
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../report/quorumText';
+import { memberKey, memberName } from '../../memberFacts';
 import { certificateHeadline } from './certificateHeadline';
-import { memberKey, memberName } from './memberFacts';
 import { findKnown, type KnownMember, reachOf, roleOf, roleText } from './memberView';
 import { chooseLevel, type ViewContext } from './viewContext';
 

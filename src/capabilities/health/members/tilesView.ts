@@ -3,7 +3,7 @@ import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts
 import { highestOf, spaceOf } from '../../../core/health/memberState';
 import type { TileView } from '../../../report/membersView';
 import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
-import { isRefused, memberIdText, memberName, readTimeText } from './memberFacts';
+import { isRefused, memberIdText, memberName, readTimeText } from '../../memberFacts';
 import { quotaText } from './quotaText';
 import { rateConcerns, type ViewContext } from './viewContext';
 

@@ -13,7 +13,7 @@ import { shareText } from '../../../report/quantityText';
 import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
-import { memberName } from '../members/memberFacts';
+import { memberName } from '../../memberFacts';
 import { describeMembers, proxyView, quorumLevel } from '../members/quorumView';
 
 export interface JudgedTile extends ReportTile {

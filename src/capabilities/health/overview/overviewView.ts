@@ -27,9 +27,9 @@ import {
 import { type HealthButton, healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
 import { checkViews, type Wording } from '../checks/healthView';
+import type { ResultsOfCluster } from '../shared/savedResults';
 import { finderField, glanceSections, rareFinding } from './glance';
 import { emptyTile, type JudgedTile, membersTile, spaceTile } from './liveTiles';
-import type { ResultsOfCluster } from './savedResults';
 import { backupTile, encryptionTile, leftoversTile, upgradesTile } from './savedTiles';
 
 /** A write of this window. */

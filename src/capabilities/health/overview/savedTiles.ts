@@ -11,8 +11,8 @@ import type { Level } from '../../../report/verdict';
 import { countText } from '../../encryption/audit/atRestState';
 import { concernVerdict } from '../checks/concernVerdict';
 import { type HealthOutcome, keysReadAt } from '../checks/healthOutcome';
+import type { ResultsOfCluster, SavedCheck } from '../shared/savedResults';
 import { emptyTile, type JudgedTile } from './liveTiles';
-import type { ResultsOfCluster, SavedCheck } from './savedResults';
 
 const day = 86_400_000;
 /** The age in milliseconds after which a good result is no longer shown as good. */

@@ -17,10 +17,18 @@ import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { collectPage, type Listed, pageFields, pageText } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
+import { utcSpanText } from '../../timeSpanTexts';
 import { unusedFileText } from '../joinFiles';
-import { utcSpanText } from '../timeSpanTexts';
-import { type FieldWrite, fieldNotes, fieldWrites, historyNotes, valueText, whenText, whoText } from './blameTexts';
-import { type KeyStates, readKeyStates, type WrittenState } from './keyStates';
+import {
+  type FieldWrite,
+  fieldNotes,
+  fieldWrites,
+  historyNotes,
+  valueText,
+  whenText,
+  whoText,
+} from '../shared/blameTexts';
+import { type KeyStates, readKeyStates, type WrittenState } from '../shared/keyStates';
 
 const input = inputOf({
   key: objectField(),

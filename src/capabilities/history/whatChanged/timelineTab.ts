@@ -16,9 +16,9 @@ import {
 } from '../../../report/reportView';
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import type { Medium } from '../../capability';
-import { localTime } from '../timeSpanTexts';
+import { localTime } from '../../timeSpanTexts';
+import { type JournalEntry, journalSection } from '../shared/journal';
 import { writeButtons } from '../writeButtons';
-import { type JournalEntry, journalSection } from './journal';
 import { hasMomentBefore, type Timeline, type TimelineButton, whatChangedView, wholeTimeline } from './whatChangedView';
 
 /** The number of lines after Show More Lines. */

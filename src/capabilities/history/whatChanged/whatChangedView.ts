@@ -27,12 +27,12 @@ import {
   routineTexts,
   trafficRiskTexts,
 } from '../../../report/whatChangedTexts';
-import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
+import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
-import { utcTimeText } from '../timeSpanTexts';
+import { utcTimeText } from '../../timeSpanTexts';
+import { type JournalEntry, journalSection } from '../shared/journal';
 import type { WriteButton } from '../writeButtons';
 import { chooseHeadline, chooseLevel, type Headline, isLoss, isSame } from './chooseHeadline';
-import { type JournalEntry, journalSection } from './journal';
 
 export interface Timeline extends ChangeTimeline, Waiting {
   readonly source: SourceFacts;

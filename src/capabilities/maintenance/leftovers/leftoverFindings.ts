@@ -18,7 +18,7 @@ import { nameText, numberText, quotedText } from '../../../report/messageText';
 import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';
-import { undecryptableAdvice, undecryptableText } from './undecryptable';
+import { undecryptableAdvice, undecryptableText } from '../../values/undecryptable';
 
 type Finding = Omit<ReportFinding, 'action'>;
 

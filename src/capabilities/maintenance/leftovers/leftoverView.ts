@@ -20,8 +20,8 @@ import { keysText, numberText, textLanguage } from '../../../report/messageText'
 import { againAction, exportAction, type ReportAction, type ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
+import { undecryptableText } from '../../values/undecryptable';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
-import { undecryptableText } from './undecryptable';
 
 /** What a search for leftovers found, and in which cluster or file. */
 export interface LeftoverCheck {

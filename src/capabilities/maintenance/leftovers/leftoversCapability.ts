@@ -5,8 +5,8 @@ import { csvFromRows } from '../../../report/writers/dataFormats';
 import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
+import { findLeftoversIn } from '../../values/undecryptable';
 import { type LeftoverButton, type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
-import { findLeftoversIn } from './undecryptable';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, LeftoverButton> = {
   title: l10n.t('Find Leftovers'),

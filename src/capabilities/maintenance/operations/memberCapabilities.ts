@@ -9,7 +9,7 @@ import { type MemberPlan, planMemberChange } from '../../../core/operations/plan
 import type { StepReport } from '../../../core/operations/runPlan';
 import { textOfSection } from '../../../report/writers/reportText';
 import { argument, field, type InputShape, inputOf, required } from '../../capability';
-import { memberIdText, memberNamed } from '../../health/members/memberFacts';
+import { memberIdText, memberNamed } from '../../memberFacts';
 import { changeOfPlan, type OperationTexts, type PlanCapability, planCapability } from './changeOfPlan';
 import { memberChangeView, startSection } from './memberChangeView';
 import { changeLabel, changeQuestion } from './memberTexts';

@@ -4,7 +4,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import { oldestRevision } from '../../../core/keyspace/liveHistory';
 import { field } from '../../capability';
-import { revisionAtTime } from '../../history/revisionTimes';
+import { revisionAtTime } from '../../revisionTimes';
 
 interface Retention {
   /** The first revision to keep. */

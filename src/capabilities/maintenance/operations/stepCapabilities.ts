@@ -12,7 +12,7 @@ import { defragmentations, dispensableMembers, maintenancePlanOf } from '../../.
 import type { PlanReport } from '../../../core/operations/runPlan';
 import { goodIfSeen } from '../../../report/verdict';
 import { argument, field, inputOf } from '../../capability';
-import { memberNamed } from '../../health/members/memberFacts';
+import { memberNamed } from '../../memberFacts';
 import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
 import { operationView } from './operationView';

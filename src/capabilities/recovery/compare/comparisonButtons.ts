@@ -4,7 +4,7 @@ import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { about, type ButtonAbout } from '../../../report/buttons';
 import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
-import { isObjectKey } from '../../values/documentFormat';
+import { isObjectKey } from '../../values/shared/documentFormat';
 import type { Comparison } from './comparison';
 import { hasTwoPrefixes, type Side } from './comparisonRequest';
 import type { ListedDifference } from './differenceList';

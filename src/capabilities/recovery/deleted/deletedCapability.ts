@@ -11,10 +11,10 @@ import { type Capability, field, inputOf, jsonFormat, type RunContext } from '..
 import { isNamed } from '../../keyContent';
 import { prefixesOfSources } from '../../knownRegistries';
 import { pageFields } from '../../listed';
+import { describeLogCopy, type LogCopy } from '../../logCopy';
 import { nameField, namespaceFields, prefixOption } from '../../nameFields';
-import { keyQuery, scopedText } from '../../search/keyQuery';
+import { keyQuery, scopedText } from '../../search/shared/keyQuery';
 import type { FileSource, Source } from '../../source';
-import { describeLogCopy, type LogCopy } from '../logActivity/logCopy';
 import { describeGroups, findMomentBefore, listDeletedKeys } from './deletedKeyList';
 import { type DeletedButton, type DeletedKeys, deletedReport } from './deletedReport';
 import { type DeletedSearch, type SearchOptions, searchDeleted } from './searchDeleted';

@@ -3,9 +3,9 @@
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { TimeSpan } from '../../../core/keyspace/revisionClock';
 import type { FoundUser } from '../../../core/kubernetes/auditLog';
-import { filesOf } from '../../backups/rebuild/earlierMoment';
-import { timeOfRevision } from '../../history/revisionTimes';
+import { filesOf } from '../../backups/shared/earlierMoment';
 import { collectPage, type Listed } from '../../listed';
+import { timeOfRevision } from '../../revisionTimes';
 import type { Source } from '../../source';
 import { groupText, type LinkedDeletion } from './deletionGroups';
 import { revisionBeforeDeletions } from './revisionBeforeDeletions';

@@ -6,7 +6,7 @@ import { counted } from '../../../report/foundObjects';
 import { shortenedKey } from '../../../report/keyInput';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import type { Verdict } from '../../../report/verdict';
-import { utcTimeText } from '../../history/timeSpanTexts';
+import { utcTimeText } from '../../timeSpanTexts';
 import type { LinkedDeletion } from './deletionGroups';
 import type { SearchedSource } from './locateDeleted';
 import type { DeletedSearch } from './searchDeleted';

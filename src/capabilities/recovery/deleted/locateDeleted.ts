@@ -9,13 +9,13 @@ import { withCurrentStates } from '../../../core/writes/changePlan';
 import { numberText } from '../../../report/messageText';
 import { gapSentence } from '../../completeness';
 import { type AuditContext, usersOf } from '../../history/auditUsers';
-import { timeOfRevision } from '../../history/revisionTimes';
+import { timeOfRevision } from '../../revisionTimes';
 import { type ClusterRelation, findRelation } from '../../sameCluster';
 import { type Source, withHeldStates } from '../../source';
 import { sourceGaps } from '../../sourceGaps';
 import { maxListed } from '../compare/differenceList';
 import { readKnownTimes } from '../logActivity/knownTimes';
-import { estimatesText, limitsOf, unconfirmedText } from '../logActivity/logProblems';
+import { estimatesText, limitsOf, unconfirmedText } from '../shared/logProblems';
 import { type LinkedDeletion, readLinks } from './deletionGroups';
 import { type FoundDeletion, findDeleted, type SearchedHistory } from './findDeleted';
 

@@ -6,8 +6,8 @@ import type { KeyRevision } from '../../../core/keyspace/liveHistory';
 import { registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { SnapshotStore } from '../../../core/snapshot/openSnapshot';
 import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
-import { renewTime } from '../../history/leaseTimes';
 import { knownRegistries } from '../../knownRegistries';
+import { renewTime } from '../../leaseTimes';
 
 /** A time at which this revision was the last one. Between two of these points, etcd stores no times. */
 export interface KnownTime {

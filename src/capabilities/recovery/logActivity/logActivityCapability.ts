@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { delimitersFrom } from '../../../core/keyspace/keyPattern';
 import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
-import { filesOf } from '../../backups/rebuild/earlierMoment';
+import { filesOf } from '../../backups/shared/earlierMoment';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { isOfKine } from '../../sourceFacts';
+import { estimatesText, fileProblemsOf, limitsOf, unconfirmedText } from '../shared/logProblems';
 import { deletionRequest } from './deletionRequest';
 import { readLogActivity } from './logActivity';
 import { deletedNamespaces, type LogActivityContent, logActivityView, maxGroups } from './logActivityView';
-import { estimatesText, fileProblemsOf, limitsOf, unconfirmedText } from './logProblems';
 
 export const logActivityCapability: Capability<'file', object, LogActivityContent> = {
   title: l10n.t('Show Deletions in a File'),

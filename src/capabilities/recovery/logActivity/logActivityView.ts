@@ -10,9 +10,9 @@ import { firstNames, nameText, numberText, numberTexts } from '../../../report/m
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { goodIfSeen } from '../../../report/verdict';
-import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
+import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import { keyWord } from '../../commandText';
-import { utcSpanText, utcTimeText } from '../../history/timeSpanTexts';
+import { utcSpanText, utcTimeText } from '../../timeSpanTexts';
 import type { DeletionRequest } from './deletionRequest';
 import type { LogActivity, LostKey } from './logActivity';
 

@@ -17,9 +17,9 @@ import {
 import { errorSentence } from '../../../report/errors/errorSentences';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { durationText, keysText } from '../../../report/messageText';
-import type { AtRest } from '../../encryption/atRest/atRestValues';
-import { valueCodec } from '../../encryption/atRest/connectionCodec';
-import type { ChangedCluster } from '../../keys/changedCluster';
+import type { AtRest } from '../../encryption/shared/atRestValues';
+import { valueCodec } from '../../encryption/shared/connectionCodec';
+import type { ChangedCluster } from '../../keys/shared/changedCluster';
 import { verdictText } from './restoreCheckTexts';
 
 /**

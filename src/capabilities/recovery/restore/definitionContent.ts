@@ -8,7 +8,7 @@ import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/re
 import { formerFacts } from '../../../core/writes/objectIdentities';
 import { namesOf } from '../../../report/keyInput';
 import { gapSentence } from '../../completeness';
-import type { ChangedCluster } from '../../keys/changedCluster';
+import type { ChangedCluster } from '../../keys/shared/changedCluster';
 import { type Source, sourceAt } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { compareSources } from '../compare/compareSources';

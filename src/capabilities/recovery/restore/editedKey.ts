@@ -24,9 +24,9 @@ import type { RunContext } from '../../capability';
 import { type ClusterChange, refusedChange } from '../../clusterChange';
 import { optionName } from '../../commandText';
 import { readHistory } from '../../history/historyCapability';
-import type { ChangedCluster } from '../../keys/changedCluster';
+import type { ChangedCluster } from '../../keys/shared/changedCluster';
+import { keyWrite } from '../../keys/shared/putCapability';
 import type { Source } from '../../source';
-import { keyWrite } from '../../values/putCapability';
 import type { FormerState } from './keyRestoration';
 import { corruptionLines, isFromOtherCluster, sidesOf } from './restoreSource';
 

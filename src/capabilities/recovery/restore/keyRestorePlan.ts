@@ -8,8 +8,8 @@ import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes
 import type { RestorationPlan } from '../../../core/writes/restoration';
 import { namesOf } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
-import { ownerlessText, recreatedText } from '../../keys/omittedObjects';
 import { heldText } from '../../keys/runningProcesses';
+import { ownerlessText, recreatedText } from '../../keys/shared/omittedObjects';
 import type { ListedDifference } from '../compare/differenceList';
 
 /** The differences by what happens to their keys. */

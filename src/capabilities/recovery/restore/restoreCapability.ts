@@ -12,9 +12,9 @@ import { type Capability, field, inputOf, type RunContext, required } from '../.
 import { type ClusterChange, changeReport, type Lines, noChange, refusedChange } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
 import { describeWrite, revisionOfKey } from '../../keyContent';
-import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
-import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
+import { type ChangedCluster, writableCluster } from '../../keys/shared/changedCluster';
+import { changeLine } from '../../keys/shared/changeLines';
 import { skipValidationField } from '../../keys/writeGate';
 import { collectPage } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';

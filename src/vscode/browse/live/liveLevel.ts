@@ -2,8 +2,8 @@
  * Keeps the rows of the keys in one level current. Loaded with the first key, because it needs the Kubernetes schema.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
-import { detailsOfPlainKey, type ObjectDetails, openDetails } from '../../../capabilities/keys/objectDetails';
+import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
+import { detailsOfPlainKey, type ObjectDetails, openDetails } from '../../../capabilities/keys/shared/objectDetails';
 import { compareBytes, emptyBytes } from '../../../core/base/bytes';
 import { type KeyValue, nextKey } from '../../../core/base/keyValue';
 import { type Freshness, LiveRows } from '../../../core/etcd/liveRows';

@@ -3,7 +3,7 @@
  * receive every value below a directory, so directories are counted instead (`LevelPoller`). Nothing is read for a
  * level that nobody can see.
  */
-import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
 import type { Disposable } from '../../../core/base/disposable';
 import { isEtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { findAgeTime, openObjectRows } from '../../../capabilities/browse';
 import type { RunContext } from '../../../capabilities/capability';
-import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../capabilities/keys/objectDetails';
+import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../capabilities/keys/shared/objectDetails';
 import { currentStore, type Source } from '../../../capabilities/source';
 import { latin1FromBytes } from '../../../core/base/bytes';
 import { type KeyValue, leaseText, prefixRange } from '../../../core/base/keyValue';

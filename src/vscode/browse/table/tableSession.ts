@@ -1,5 +1,5 @@
-import type { AtRest } from '../../../capabilities/encryption/atRest/atRestValues';
-import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
+import type { AtRest } from '../../../capabilities/encryption/shared/atRestValues';
+import { decrypting } from '../../../capabilities/encryption/shared/decrypting';
 import { type Source, sourceAt } from '../../../capabilities/source';
 import type { Disposable } from '../../../core/base/disposable';
 import { LiveTable } from './liveTable';

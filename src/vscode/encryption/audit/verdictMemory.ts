@@ -1,5 +1,5 @@
 import type { AuditFigure, SavedVerdict } from '../../../capabilities/encryption';
-import { storageNameOf } from '../../../capabilities/health/overview/savedResults';
+import { storageNameOf } from '../../../capabilities/health/shared/savedResults';
 import { list, oneOf, optional, record, text } from '../../../core/base/shape';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';

@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { rolloutView, runningServers } from '../../../capabilities/encryption';
-import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { readConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/atRestEnvelope';

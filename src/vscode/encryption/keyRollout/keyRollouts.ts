@@ -9,7 +9,7 @@ import {
   type RolloutFacts,
   rolloutView,
 } from '../../../capabilities/encryption';
-import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
 import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { allKeyNames } from '../../../core/encryption/encryptionConfiguration';

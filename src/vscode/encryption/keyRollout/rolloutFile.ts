@@ -1,5 +1,5 @@
 import type { RolloutFile } from '../../../capabilities/encryption';
-import { readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { readHashedConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
 import { EtcdscopeError } from '../../../core/base/errors';
 import {
   type EncryptionConfiguration,

@@ -1,5 +1,5 @@
 import type * as vscode from 'vscode';
-import { storageNameOf } from '../../../capabilities/health/overview/savedResults';
+import { storageNameOf } from '../../../capabilities/health/shared/savedResults';
 import { list, optional, record, text } from '../../../core/base/shape';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';

@@ -12,12 +12,12 @@ import {
   whyCapability,
   writesView,
 } from '../../../capabilities/history';
-import { parseTime } from '../../../capabilities/history/resolveRevision';
-import { localTime } from '../../../capabilities/history/timeSpanTexts';
 import { knownRegistries } from '../../../capabilities/knownRegistries';
+import { parseTime } from '../../../capabilities/resolveRevision';
 import { runCapability } from '../../../capabilities/runCapability';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import type { Source } from '../../../capabilities/source';
+import { localTime } from '../../../capabilities/timeSpanTexts';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';

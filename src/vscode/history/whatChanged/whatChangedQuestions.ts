@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { TimelineInput } from '../../../capabilities/history';
-import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
+import { parseRevision, parseTime } from '../../../capabilities/resolveRevision';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import { isSample } from '../../shared/connections/connectedSource';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import { parseRevision } from '../../../capabilities/history/resolveRevision';
 import { type HistoryInput, historyBounds, revisionToKeep } from '../../../capabilities/maintenance';
+import { parseRevision } from '../../../capabilities/resolveRevision';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import { numberText } from '../../../report/messageText';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Answer } from '../../../capabilities/answer';
-import { valueCodec } from '../../../capabilities/encryption/atRest/connectionCodec';
+import { valueCodec } from '../../../capabilities/encryption/shared/connectionCodec';
 import {
   type Comparison,
   type ComparisonButton,

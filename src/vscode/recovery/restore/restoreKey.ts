@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
-import { changeLine } from '../../../capabilities/keys/changeLines';
+import { changeLine } from '../../../capabilities/keys/shared/changeLines';
 import {
   adoptPrefixes,
   type ComparisonRequest,

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { withoutOwnerText } from '../../../capabilities/keys/omittedObjects';
+import { withoutOwnerText } from '../../../capabilities/keys/shared/omittedObjects';
 import {
   adoptPrefixes,
   type ComparedKeys,

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { replacementChange } from '../../../capabilities/search';
-import { skippedSentences } from '../../../capabilities/search/skippedValues';
+import { skippedSentences } from '../../../capabilities/search/shared/skippedValues';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
+import { decrypting } from '../../../capabilities/encryption/shared/decrypting';
 import { storesKubernetes } from '../../../capabilities/knownRegistries';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';

@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readKeyFile } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { readKeyFile } from '../../../capabilities/encryption/shared/readConfiguration';
 import { presentItems } from '../../../core/base/collections';
 import { isConfigurationError } from '../../../core/encryption/encryptionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';

@@ -1,4 +1,4 @@
-import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
 import { DisposableStore, Emitter } from '../../../core/base/disposable';
 import { onFirstUse } from '../commandRegistry';
 import type { Connections } from '../connections/connection';
@@ -10,7 +10,7 @@ export function createAtRestValues(services: { readonly connections: Connections
   const changes = disposables.add(new Emitter<string>());
   const create = async () => {
     const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
-      import('../../../capabilities/encryption/atRest'),
+      import('../../../capabilities/encryption/shared'),
       import('../afterActivation'),
     ]);
     return new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id));

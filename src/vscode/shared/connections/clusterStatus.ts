@@ -7,14 +7,14 @@ import {
   type ClusterSummary,
   isAboutAvailability,
   summaryOfCluster,
-} from '../../../capabilities/health/overview/clusterSummary';
+} from '../../../capabilities/health/shared/clusterSummary';
 import {
   type ResultsOfCluster,
   resultsOf,
   type SavedCheck,
   type SavedSubject,
   withResult,
-} from '../../../capabilities/health/overview/savedResults';
+} from '../../../capabilities/health/shared/savedResults';
 import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner, Emitter } from '../../../core/base/disposable';
 import { commands } from '../../../manifest/commands';

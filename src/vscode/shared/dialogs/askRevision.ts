@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { historyStart, withTime } from '../../../capabilities/history/historyStart';
+import { historyStart, withTime } from '../../../capabilities/history/shared/historyStart';
 import {
   parseRevision,
   parseTime,
   type ResolvedRevision,
   resolveRevision,
-} from '../../../capabilities/history/resolveRevision';
-import { timesSince } from '../../../capabilities/history/revisionTimes';
-import { momentText } from '../../../capabilities/history/timeSpanTexts';
+} from '../../../capabilities/resolveRevision';
+import { timesSince } from '../../../capabilities/revisionTimes';
+import { momentText } from '../../../capabilities/timeSpanTexts';
 import { hasCode, throwUnless } from '../../../core/base/errors';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { numberText, shortened } from '../../../report/messageText';

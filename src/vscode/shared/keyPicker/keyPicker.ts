@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { keyQuery } from '../../../capabilities/search/keyQuery';
-import { noMatchReason } from '../../../capabilities/search/noMatchReason';
-import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKeys';
-import { resolveName } from '../../../capabilities/search/resolveName';
+import { keyQuery } from '../../../capabilities/search/shared/keyQuery';
+import { noMatchReason } from '../../../capabilities/search/shared/noMatchReason';
+import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/shared/rankedKeys';
+import { resolveName } from '../../../capabilities/search/shared/resolveName';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';

@@ -1,6 +1,6 @@
 import type { Answer } from '../../../capabilities/answer';
 import type { Capability } from '../../../capabilities/capability';
-import type { SavedSubject } from '../../../capabilities/health/overview/savedResults';
+import type { SavedSubject } from '../../../capabilities/health/shared/savedResults';
 import { currentStore, type Source } from '../../../capabilities/source';
 import type { Button } from '../../../report/buttons';
 import { isCluster } from '../../../report/connectionConfiguration';

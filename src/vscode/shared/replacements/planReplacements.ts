@@ -1,4 +1,4 @@
-import type { KeyGroup, SkippedValues, SkipReason } from '../../../capabilities/search/skippedValues';
+import type { KeyGroup, SkippedValues, SkipReason } from '../../../capabilities/search/shared/skippedValues';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { yieldIfDue } from '../../../core/base/concurrency';
 import { type CallOptions, type KeyValue, prefixRange } from '../../../core/base/keyValue';

@@ -2,14 +2,14 @@
  * The only place where a text is replaced in a value: turns the value into the text that its document shows, and back.
  */
 
-import type { SkipReason } from '../../../capabilities/search/skippedValues';
+import type { SkipReason } from '../../../capabilities/search/shared/skippedValues';
 import {
   chooseEditMode,
   type EditMode,
   isKubernetesObject,
   type ObjectForm,
-} from '../../../capabilities/values/documentFormat';
-import { encodeDocument } from '../../../capabilities/values/encodeDocument';
+} from '../../../capabilities/values/shared/documentFormat';
+import { encodeDocument } from '../../../capabilities/values/shared/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';

@@ -1,4 +1,4 @@
-import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
+import type { ObjectDetails } from '../../../capabilities/keys/shared/objectDetails';
 import { textFromBytes } from '../../../core/base/bytes';
 import {
   describeRegistryKey,

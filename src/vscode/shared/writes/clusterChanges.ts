@@ -11,7 +11,7 @@ import type {
   ChangeQuestion,
   ClusterChange,
 } from '../../../capabilities/clusterChange';
-import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
+import type { ChangedCluster } from '../../../capabilities/keys/shared/changedCluster';
 import type { ClusterSource } from '../../../capabilities/source';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';

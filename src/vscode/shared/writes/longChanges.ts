@@ -1,7 +1,7 @@
 /** The question and the run of a `LongChange`, for its tab and for the commands that show a notification instead. */
 
 import type { ChangeOutcome } from '../../../capabilities/clusterChange';
-import { connectionLine } from '../../../capabilities/keys/changeLines';
+import { connectionLine } from '../../../capabilities/keys/shared/changeLines';
 import type { LongChange, RunObserver } from '../../../capabilities/longChange';
 import type { ClusterSource } from '../../../capabilities/source';
 import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { UndoableWrite } from '../../../capabilities/keys/undoableWrite';
+import type { UndoableWrite } from '../../../capabilities/keys/shared/undoableWrite';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { getOrCreate } from '../../../core/base/collections';
 import { Emitter } from '../../../core/base/disposable';

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
-import { singleWrite } from '../../../capabilities/keys/undoableWrite';
+import { singleWrite } from '../../../capabilities/keys/shared/undoableWrite';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';

@@ -10,8 +10,8 @@ import {
   valueText,
   whenText,
   whoText,
-} from '../../../capabilities/history/blame/blameTexts';
-import { utcSpanText } from '../../../capabilities/history/timeSpanTexts';
+} from '../../../capabilities/history/shared/blameTexts';
+import { utcSpanText } from '../../../capabilities/timeSpanTexts';
 import { presentItems } from '../../../core/base/collections';
 import { fieldEdit } from '../../../core/kubernetes/fieldBlame';
 import { fieldAt } from '../../../core/kubernetes/json';

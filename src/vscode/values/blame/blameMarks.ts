@@ -1,8 +1,8 @@
 /** Draws blame: the text at the end of the current line, and the column in front of all lines. */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type FieldWrite, fieldWrites, lineText } from '../../../capabilities/history/blame/blameTexts';
-import type { KeyStates } from '../../../capabilities/history/blame/keyStates';
+import { type FieldWrite, fieldWrites, lineText } from '../../../capabilities/history/shared/blameTexts';
+import type { KeyStates } from '../../../capabilities/history/shared/keyStates';
 import { yieldIfDue } from '../../../core/base/concurrency';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { keyScheme } from '../../../manifest/ids';

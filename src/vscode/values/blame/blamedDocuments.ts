@@ -1,14 +1,14 @@
 import { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
-import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
-import type { BlameHistory } from '../../../capabilities/history/blame/blameTexts';
+import { decrypting } from '../../../capabilities/encryption/shared/decrypting';
+import type { BlameHistory } from '../../../capabilities/history/shared/blameTexts';
 import {
   type KeyStates,
   lastChangeOf,
   readKeyStates,
   type StateOptions,
   type WrittenState,
-} from '../../../capabilities/history/blame/keyStates';
+} from '../../../capabilities/history/shared/keyStates';
 import type { Source } from '../../../capabilities/source';
 import { type Disposable, DisposableStore, Emitter } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { lastWriteText } from '../../../capabilities/history/blame/blameTexts';
+import { lastWriteText } from '../../../capabilities/history/shared/blameTexts';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { commands } from '../../../manifest/commands';
 import { keyScheme, settings } from '../../../manifest/ids';

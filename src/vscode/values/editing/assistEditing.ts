@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { isObjectKey } from '../../../capabilities/values/documentFormat';
+import { isObjectKey } from '../../../capabilities/values/shared/documentFormat';
 import type { Disposable } from '../../../core/base/disposable';
 import { keyScheme, kubernetesSource } from '../../../manifest/ids';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

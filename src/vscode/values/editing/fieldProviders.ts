@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readDefinition, readNames } from '../../../capabilities/values';
-import { successorOf } from '../../../capabilities/values/reviewWrite';
+import { successorOf } from '../../../capabilities/values/shared/reviewWrite';
 import { presentItems } from '../../../core/base/collections';
 import { type FieldShape, type LinePart, ObjectText, shapeOfKind } from '../../../core/kubernetes/fieldShapes';
 import type { JsonValue } from '../../../core/kubernetes/json';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
-import { singleWrite } from '../../../capabilities/keys/undoableWrite';
+import { singleWrite } from '../../../capabilities/keys/shared/undoableWrite';
 import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';

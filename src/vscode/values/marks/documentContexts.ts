@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { hasEncodedData } from '../../../capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../capabilities/values/shared/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type ContextKey, contextKeys } from '../../../manifest/ids';
 import { setContext } from '../../shared/commandRegistry';

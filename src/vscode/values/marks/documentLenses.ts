@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { hasEncodedData } from '../../../capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../capabilities/values/shared/documentFormat';
 import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';

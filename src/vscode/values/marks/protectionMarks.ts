@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
+import type { Protection } from '../../../capabilities/encryption/shared/atRestValues';
 import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';

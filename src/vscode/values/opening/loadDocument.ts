@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import { detailsOfValue } from '../../../capabilities/keys/objectDetails';
-import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
+import { detailsOfValue } from '../../../capabilities/keys/shared/objectDetails';
+import { isObjectKey, type ObjectForm } from '../../../capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';

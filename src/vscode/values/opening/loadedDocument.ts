@@ -1,5 +1,5 @@
-import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
-import type { ObjectForm } from '../../../capabilities/values/documentFormat';
+import type { Protection } from '../../../capabilities/encryption/shared/atRestValues';
+import type { ObjectForm } from '../../../capabilities/values/shared/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { AtRestNames } from '../../../core/kubernetes/atRestLabel';
 import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';

@@ -6,7 +6,7 @@ import {
   type EditMode,
   hasEncodedData,
   isEditableAsBytes,
-} from '../../../capabilities/values/documentFormat';
+} from '../../../capabilities/values/shared/documentFormat';
 import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { layersText } from '../../../core/kubernetes/decodedValue';

@@ -1,7 +1,7 @@
 /** Renders a value in a format that is not its default. These documents are read-only. */
 
 import * as l10n from '@vscode/l10n';
-import { maxShown, type ObjectForm } from '../../../capabilities/values/documentFormat';
+import { maxShown, type ObjectForm } from '../../../capabilities/values/shared/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { chooseEditMode } from '../../../capabilities/values/documentFormat';
+import { chooseEditMode } from '../../../capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue, invalidJsonAt } from '../../../core/kubernetes/decodeValue';

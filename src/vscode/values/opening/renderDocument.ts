@@ -5,7 +5,7 @@ import {
   isKubernetesObject,
   maxShown,
   type ObjectForm,
-} from '../../../capabilities/values/documentFormat';
+} from '../../../capabilities/values/shared/documentFormat';
 import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';

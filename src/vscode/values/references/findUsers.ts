@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
+import { decrypting } from '../../../capabilities/encryption/shared/decrypting';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { yieldIfDue } from '../../../core/base/concurrency';
 import { type ObjectUser, objectUsers } from '../../../core/inspection/relatedObjects';

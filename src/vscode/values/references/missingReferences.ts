@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
-import { isObjectKey } from '../../../capabilities/values/documentFormat';
+import { isObjectKey } from '../../../capabilities/values/shared/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { throwIfUnexpected } from '../../../core/base/errors';
 import { kubernetesSource } from '../../../manifest/ids';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
-import { detailSentences } from '../../../capabilities/keys/objectDetailTexts';
+import type { ObjectDetails } from '../../../capabilities/keys/shared/objectDetails';
+import { detailSentences } from '../../../capabilities/keys/shared/objectDetailTexts';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Reference } from '../../../core/kubernetes/references';
 import { shortenedKey } from '../../../report/keyInput';

@@ -4,7 +4,7 @@
  */
 
 import * as vscode from 'vscode';
-import { openDetails } from '../../../capabilities/keys/objectDetails';
+import { openDetails } from '../../../capabilities/keys/shared/objectDetails';
 import { hasCode } from '../../../core/base/errors';
 import type { ReadAtOptions } from '../../../core/keyspace/keyReads';
 import { readKey } from '../../../core/keyspace/keyReads';

@@ -3,8 +3,8 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { momentText } from '../../../capabilities/history/timeSpanTexts';
-import { isObjectKey } from '../../../capabilities/values/documentFormat';
+import { momentText } from '../../../capabilities/timeSpanTexts';
+import { isObjectKey } from '../../../capabilities/values/shared/documentFormat';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';

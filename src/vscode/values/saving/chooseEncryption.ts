@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { Encryption } from '../../../capabilities/encryption/atRest/atRestValues';
-import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/encryption/atRest/encryptionInUse';
+import type { Encryption } from '../../../capabilities/encryption/shared/atRestValues';
+import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/encryption/shared/encryptionInUse';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { shortenedKey } from '../../../report/keyInput';

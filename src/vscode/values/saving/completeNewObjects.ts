@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
-import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
-import { encodeDocument } from '../../../capabilities/values/encodeDocument';
+import { isObjectKey, type ObjectForm } from '../../../capabilities/values/shared/documentFormat';
+import { encodeDocument } from '../../../capabilities/values/shared/encodeDocument';
 import { bytesFromText } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
 import { throwUnless } from '../../../core/base/errors';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { brokenSentence } from '../../../capabilities/values';
-import type { DocumentText } from '../../../capabilities/values/encodeDocument';
-import { reviewWrite, type WriteReview } from '../../../capabilities/values/reviewWrite';
+import type { DocumentText } from '../../../capabilities/values/shared/encodeDocument';
+import { reviewWrite, type WriteReview } from '../../../capabilities/values/shared/reviewWrite';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { findOneLineJson } from '../../../core/kubernetes/notation';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';

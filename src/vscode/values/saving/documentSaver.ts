@@ -3,8 +3,8 @@
  * meantime.
  */
 
-import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
-import { recordEdit } from '../../../capabilities/values/encodeDocument';
+import type { Protection } from '../../../capabilities/encryption/shared/atRestValues';
+import { recordEdit } from '../../../capabilities/values/shared/encodeDocument';
 import { equalBytes } from '../../../core/base/bytes';
 import { getOrCreate } from '../../../core/base/collections';
 import { EtcdscopeError, throwUnless } from '../../../core/base/errors';

@@ -1,4 +1,4 @@
-import type { OpenedValue } from '../../../capabilities/encryption/atRest/atRestValues';
+import type { OpenedValue } from '../../../capabilities/encryption/shared/atRestValues';
 import { readDefinition } from '../../../capabilities/values';
 import {
   type DocumentText,
@@ -6,7 +6,7 @@ import {
   type MergedDocument,
   mergeDocument,
   type ValueEdit,
-} from '../../../capabilities/values/encodeDocument';
+} from '../../../capabilities/values/shared/encodeDocument';
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';

@@ -1,5 +1,5 @@
-import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
-import type { DocumentText, EncodeTools, MergedDocument } from '../../../capabilities/values/encodeDocument';
+import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
+import type { DocumentText, EncodeTools, MergedDocument } from '../../../capabilities/values/shared/encodeDocument';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Remark } from '../../../capabilities/values/reviewWrite';
+import type { Remark } from '../../../capabilities/values/shared/reviewWrite';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';

@@ -1,4 +1,4 @@
-import { hasEncodedData } from '../../../capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../capabilities/values/shared/documentFormat';
 import { textFromBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { secretDataOf } from '../../../core/kubernetes/secretNames';

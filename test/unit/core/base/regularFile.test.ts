@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { readConfiguration } from '../../../../src/capabilities/encryption/atRest/readConfiguration';
+import { readConfiguration } from '../../../../src/capabilities/encryption/shared/readConfiguration';
 import { hasCode } from '../../../../src/core/base/errors';
 import { fullPath, openRegularFile, readRegularFile, statRegularFile } from '../../../../src/core/base/regularFile';
 import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { keyQuery } from '../../../../src/capabilities/search/keyQuery';
-import { maxRankedKeys, RankedKeys } from '../../../../src/capabilities/search/rankedKeys';
+import { keyQuery } from '../../../../src/capabilities/search/shared/keyQuery';
+import { maxRankedKeys, RankedKeys } from '../../../../src/capabilities/search/shared/rankedKeys';
 import { bytesFromText, compareBytes, concatBytes, emptyBytes, hexFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { CachedPage, type CachedReading, KeyCache } from '../../../../src/core/keyspace/keyCache';

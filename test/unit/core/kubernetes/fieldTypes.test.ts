@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { isKubernetesObject } from '../../../../src/capabilities/values/documentFormat';
+import { isKubernetesObject } from '../../../../src/capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { hasWrongFieldType } from '../../../../src/core/kubernetes/objectParts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
-import { hasEncodedData } from '../../../../src/capabilities/values/documentFormat';
+import { hasEncodedData } from '../../../../src/capabilities/values/shared/documentFormat';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { searchValues } from '../../../../src/core/inspection/searchValues';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';

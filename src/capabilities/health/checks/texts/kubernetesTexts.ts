@@ -13,7 +13,7 @@ import {
   shortened,
 } from '../../../../report/messageText';
 import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
-import { undecryptableAdvice, undecryptableText } from '../../../maintenance/leftovers/undecryptable';
+import { undecryptableAdvice, undecryptableText } from '../../../values/undecryptable';
 import type { Advice, CheckItem, CheckTexts } from './checkText';
 import { quantityText, shareText } from './measureText';
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { reviewWrite } from '../../../../../src/capabilities/values/reviewWrite';
+import { reviewWrite } from '../../../../../src/capabilities/values/shared/reviewWrite';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
 import { isEditError } from '../../../../../src/core/kubernetes/editError';

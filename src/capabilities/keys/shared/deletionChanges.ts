@@ -1,0 +1,271 @@
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError, throwIfAborted, throwUnless } from '../../../core/base/errors';
+import { type KeyValue, prefixRange } from '../../../core/base/keyValue';
+import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../../core/keyspace/keyReads';
+import { keyText } from '../../../core/keyspace/keyText';
+import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import {
+  applyChanges,
+  expectedState,
+  ignoringStatus,
+  isAsShown,
+  knownStatesOf,
+  sparedKeys,
+  writeIgnoringStatus,
+} from '../../../core/writes/applyChanges';
+import { journaled } from '../../../core/writes/changeJournal';
+import { type ChangePlan, holdsWatchedObjects, type Rebase, withCurrentStates } from '../../../core/writes/changePlan';
+import { planDeletion } from '../../../core/writes/undo';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { quoted } from '../../../report/keyInput';
+import { keysText, numberText, shortened } from '../../../report/messageText';
+import type { ChangeControl } from '../../clusterChange';
+import { type ChangeOutcome, type ClusterChange, noChange, questionOf } from '../../clusterChange';
+import { zeroDelimitedText } from '../../keyContent';
+import { knownRegistries } from '../../knownRegistries';
+import { applyingPlan, singleOutcome, writeOf } from '../applyPlan';
+import { outcomeSentences } from '../outcomeSentences';
+import { describeReachedDirectories } from '../reachedDirectories';
+import { lockLine } from '../runningProcesses';
+import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
+import {
+  connectionLine,
+  deletedList,
+  deleteLabel,
+  keyMaterialLine,
+  kubernetesLine,
+  maxListedKeys,
+} from './changeLines';
+import { canUndo, type UndoableWrite } from './undoableWrite';
+
+const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
+
+/** The maximum number of keys to delete one by one. Each needs about 300 bytes of memory. */
+const maxObjects = 500_000;
+/** The number of keys of a prefix among which holders of locks are found. */
+const maxLockKeys = 5000;
+
+/**
+ * Returns the deletion of a key. Its `apply` throws `key.conflict` if more than a status has changed.
+ * @param isAskedAgain True if the key was changed since the last question.
+ */
+export async function keyDeletion(
+  cluster: ChangedCluster,
+  current: KeyValue,
+  isAskedAgain = false,
+): Promise<ClusterChange> {
+  const { configuration, etcdPrefixes } = cluster;
+  const { key, modRevision, lease } = current;
+  const revision = numberText(modRevision);
+  // In Kubernetes, an entry of these objects is also called a key.
+  const hasEntries = resourcesWithEntries.has(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
+  const question = questionOf(configuration, {
+    question: l10n.t('Delete the key {0}?', quoted(key)),
+    confirmLabel: l10n.t('Delete Key'),
+    lines: [
+      connectionLine(configuration),
+      hasEntries && l10n.t('This deletes the WHOLE object, with all its entries.'),
+      isAskedAgain
+        ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
+        : l10n.t('Last changed at revision {0}.', revision),
+      lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
+      await lockLine(cluster.store, [current]),
+      keyMaterialLine([current], etcdPrefixes),
+      kubernetesLine([key], etcdPrefixes),
+      undoLine(cluster, 'memory'),
+    ],
+    extent: { existingKeys: 1 },
+  });
+  return {
+    effects: [{ action: 'delete', key }],
+    ...question,
+    apply: async ({ writer }) => {
+      const store = await writer(cluster);
+      const deleted = await writeIgnoringStatus(objectReader(cluster, store), current, state =>
+        store.delete(key, expectedState(state)),
+      );
+      return singleOutcome(cluster, key, deleted, l10n.t('Deleted {0}.', quoted(key)));
+    },
+  };
+}
+
+/** Returns the deletion of the keys of a plan, one by one. Keys that are written after the question stay. */
+export async function plannedDeletion(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
+  const keys = plan.changes.map(({ key }) => key);
+  if (keys.length === 0) {
+    return noChange(l10n.t('These keys were already deleted.'));
+  }
+  return {
+    ...questionOf(cluster.configuration, {
+      question: l10n.t('Delete {0}?', keysText(keys.length)),
+      confirmLabel: deleteLabel(keys.length),
+      lines: [
+        connectionLine(cluster.configuration),
+        await lockLine(
+          cluster.store,
+          plan.changes.flatMap(({ before }) => before ?? []),
+        ),
+        kubernetesLine(keys, cluster.etcdPrefixes),
+        undoLine(cluster, canUndo(plan.changes) && 'memory'),
+      ],
+      list: deletedList(keys),
+      extent: { existingKeys: keys.length },
+    }),
+    ...applyingPlan(
+      cluster,
+      { ...plan, rebase: ignoringStatus(objectReader(cluster).codec) },
+      {
+        task: l10n.t('Deleting keys'),
+        done: (count, all, example) =>
+          example
+            ? l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(example))
+            : l10n.t('Deleted {0} of {1}.', count, all),
+      },
+    ),
+  };
+}
+
+/**
+ * Returns the deletion of all keys with a prefix. Its `apply` throws `key.conflict`, and deletes nothing, if keys were
+ * written since.
+ */
+export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array): Promise<ClusterChange> {
+  const { configuration, store } = cluster;
+  const sample = await sampleKeys(store, prefix, maxListedKeys, { withValues: true });
+  const { keys, count } = sample;
+  if (count === 0) {
+    return noChange(
+      prefix.length === 0
+        ? l10n.t("'{0}' has no keys.", shortened(configuration.name))
+        : l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
+      await zeroDelimitedText(store, prefix),
+    );
+  }
+  const kubernetes = kubernetesLine([prefix, ...keys], cluster.etcdPrefixes);
+  const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
+  const task = l10n.t('Deleting {0}…', keysText(count));
+  return {
+    effects: [{ action: 'delete', prefix, count }],
+    ...questionOf(configuration, {
+      question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
+      confirmLabel: deleteLabel(count),
+      lines: [
+        connectionLine(configuration),
+        await describeReachedDirectories(store, prefix, count, configuration.delimiter ?? '/'),
+        await lockLine(store, first),
+        keyMaterialLine(first, cluster.etcdPrefixes),
+        await zeroDelimitedText(store, prefix),
+        count > maxLockKeys &&
+          !kubernetes &&
+          l10n.t('Only the first {0} were checked for locks and elections.', keysText(maxLockKeys)),
+        kubernetes,
+        undoLine(cluster, 'history', kubernetes !== undefined),
+      ],
+      list: deletedList(keys, count),
+      extent: { existingKeys: count, deletedPrefix: prefix },
+    }),
+    task,
+    apply: async context => {
+      const current = await context.writer(cluster);
+      const registries = await knownRegistries(current).catch(() => registryPrefixes);
+      const hasObjects = await holdsWatchedObjects(current, prefix, { some: keys, registries });
+      throwIfAborted(context.signal);
+      const range = prefixRange(prefix);
+      const undo = { range, deletedPrefix: prefix, deletedSample: knownStatesOf(sample) };
+      const deletion = { store: current, prefix, sample, task, undo };
+      return { ...(await (hasObjects ? deleteObjects : deleteAtOnce)(cluster, deletion, context)), changed: [range] };
+    },
+  };
+}
+
+interface ConfirmedDeletion {
+  readonly store: EtcdStore;
+  readonly prefix: Uint8Array;
+  readonly sample: KeySample;
+  readonly task: string;
+  readonly undo: Omit<UndoableWrite, 'revision'>;
+}
+
+async function deleteAtOnce(
+  { configuration }: ChangedCluster,
+  { store, prefix, sample, undo }: ConfirmedDeletion,
+): Promise<ChangeOutcome> {
+  const { deleted, revision } = await deleteSampled({ reader: store, writer: store }, prefix, sample);
+  return {
+    level: 'good',
+    sentence: l10n.t('Deleted {0}.', selectionText(prefix, deleted, configuration)),
+    logLine: `Deleted ${deleted} keys below ${keyText(prefix)} on ${configuration.id}, revision ${revision}`,
+    undo: { ...undo, revision },
+  };
+}
+
+/**
+ * Deletes each object in its own revision, so that the controllers of Kubernetes see it even if their watches are
+ * interrupted. See `changePlan.ts`.
+ */
+async function deleteObjects(
+  cluster: ChangedCluster,
+  { store, prefix, sample, task, undo }: ConfirmedDeletion,
+  { signal, progress }: ChangeControl,
+): Promise<ChangeOutcome> {
+  const { configuration } = cluster;
+  // The earlier revision shows whether this is the same cluster, although statuses have changed since.
+  await checkSample(store, prefix, sample, { revision: sample.revision }).catch(error => {
+    throwUnless(error, 'revision.compacted', 'revision.future');
+    return checkSample(store, prefix, sample);
+  });
+  const plan = await planDeletion(store, [prefix], { maxKeys: maxObjects, maxValueBytes: 0 }, { signal });
+  if (!plan) {
+    return { level: 'warning', sentence: tooManyText(maxObjects) };
+  }
+  const keys = plan.changes.flatMap(({ before }) => before ?? []);
+  const shown = { ...objectReader(cluster, store), revision: sample.revision };
+  const changed = keys.filter(({ modRevision }) => modRevision > sample.revision);
+  for await (const [, current] of withCurrentStates(store, changed, { signal })) {
+    if (current && !(await isAsShown(shown, current))) {
+      throw new EtcdscopeError('key.conflict');
+    }
+  }
+  const rebase: Rebase = async (change, before) =>
+    (await isAsShown(shown, before)) ? { ...change, before } : undefined;
+  // Undo starts at this revision, so that it does not restore keys that other clients have deleted before.
+  const revision = (store.history.known?.revision ?? sample.revision) + 1n;
+  const { changes, reason } = await journaled(
+    store,
+    { connectionId: configuration.id, task, keys, isRepeatable: true },
+    () =>
+      applyChanges(
+        store,
+        { ...plan, rebase },
+        { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) },
+      ),
+  );
+  const deleted = changes.filter(({ outcome }) => outcome === 'done').length;
+  const all = selectionText(prefix, changes.length, configuration);
+  const isWhole = deleted === changes.length;
+  const done = isWhole ? l10n.t('Deleted {0}.', all) : l10n.t('Deleted {0} of {1}.', numberText(deleted), all);
+  return {
+    level: isWhole ? 'good' : 'warning',
+    sentence: withReason(cluster, outcomeSentences(changes, changes.length, done), reason),
+    logLine: `Deleted ${deleted} of ${changes.length} keys one by one on ${configuration.id}`,
+    undo: writeOf(changes, undo.range) && { ...undo, revision, deletionSpared: sparedKeys(changes) },
+  };
+}
+
+export function tooManyText(maxKeys: number): string {
+  return l10n.t(
+    'Nothing was deleted: together, at most {0} keys can be deleted. Delete large directories one at a time.',
+    numberText(maxKeys),
+  );
+}
+
+/** Returns the keys for a sentence: `4 keys with the prefix '/a/'`, or `all 705 keys of 'lab'`. */
+function selectionText(prefix: Uint8Array, count: number, { name }: ConnectionConfiguration): string {
+  if (prefix.length > 0) {
+    return l10n.t('{0} with the prefix {1}', keysText(count), quoted(prefix));
+  }
+  return count === 1
+    ? l10n.t("the only key of '{0}'", shortened(name))
+    : l10n.t("all {0} of '{1}'", keysText(count), shortened(name));
+}

@@ -1,0 +1,132 @@
+import { textFromBytes } from '../../../core/base/bytes';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
+import { corruptedObjectAt, decodeValue, decodeValueMetadata, looksCutOff } from '../../../core/kubernetes/decodeValue';
+import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/kubectlTables';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import { isSecretText, wholeObject } from '../../../core/kubernetes/shownValue';
+import type { ObjectSummary } from '../../../core/kubernetes/tableLayout';
+import type { ConnectionKey } from '../../../report/connectionConfiguration';
+import type { AtRestValues, OpenOptions } from '../../encryption/shared/atRestValues';
+
+/** What a short line shows about a key. */
+export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> {
+  /** Only for keys outside of Kubernetes: the value, if it is short and not secret. */
+  readonly preview?: string;
+  readonly hasLease?: boolean;
+  /** Milliseconds since 1970. */
+  readonly createdAt?: number;
+  /** How often its specification changed; absent if it never did. */
+  readonly generation?: string;
+  /** The owner that controls it, such as `ReplicaSet/web`. */
+  readonly owner?: string;
+  /** True if its deletion was requested, and waits for finalizers or containers. */
+  readonly isTerminating?: boolean;
+  /** The provider that encrypted it. */
+  readonly encryptedBy?: string;
+  /** True for a Secret that is stored without encryption. */
+  readonly isPlaintextSecret?: boolean;
+  /** True if it was decrypted to read the other details. */
+  readonly isDecrypted?: boolean;
+  /** True if it cannot be decoded, so that an API server can probably not read it either. */
+  readonly isCorrupted?: boolean;
+}
+
+/**
+ * Maximum size in bytes. JSON and YAML have to be parsed completely to read their metadata, so larger values are
+ * skipped.
+ */
+const maxParsed = 256 * 1024;
+
+const firstOfProtobuf = 0x6b;
+
+/** Returns the details of a stored object; undefined if the value is not an object, or would take too long to read. */
+export function detailsOfValue(
+  key: Uint8Array,
+  value: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): ObjectDetails | undefined {
+  // Protobuf envelopes and encrypted values both begin with "k".
+  if (value[0] !== firstOfProtobuf && value.length > maxParsed) {
+    return undefined;
+  }
+  const metadata = looksCutOff(value) ? undefined : decodeValueMetadata(value);
+  if (metadata === undefined) {
+    const described = describeRegistryKey(key, etcdPrefixes);
+    if (described?.name === undefined && value[0] !== firstOfProtobuf) {
+      return undefined;
+    }
+    const decoded = decodeValue(key, value);
+    if (decoded.atRest && !isReadableAtRest(value)) {
+      return { encryptedBy: decoded.atRest.provider };
+    }
+    return corruptedObjectAt(described, decoded) !== undefined ? { isCorrupted: true } : undefined;
+  }
+  const createdAt =
+    typeof metadata.creationTimestamp === 'string' ? Date.parse(metadata.creationTimestamp) : Number.NaN;
+  const generation = Number(metadata.generation ?? 0) > 1 ? String(metadata.generation) : undefined;
+  const owner = controllerOf(metadata.ownerReferences);
+  const described = describeRegistryKey(key, etcdPrefixes);
+  return {
+    ...(Number.isFinite(createdAt) && { createdAt }),
+    ...(generation !== undefined && { generation }),
+    ...(owner !== undefined && { owner }),
+    ...(typeof metadata.deletionTimestamp === 'string' && { isTerminating: true }),
+    ...(described?.what === 'secret' && { isPlaintextSecret: true }),
+    ...readStatus(described, value),
+  };
+}
+
+function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick<ObjectDetails, 'status' | 'health'> {
+  const hasState =
+    described && described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
+  const layout = hasState ? findBuiltInTable(described)?.narrow : undefined;
+  const object = layout && wholeObject(decodeForTable(layout.fields, value));
+  const { status, health } = (object && summarizeRow(layout, object)) ?? {};
+  return status ? { status: status.slice(0, maxPreviewBytes), health } : {};
+}
+
+export const maxPreviewBytes = 60;
+
+/** Returns the details of a key that is no object of Kubernetes; undefined if it has none. */
+export function detailsOfPlainKey(
+  { key, value, lease }: KeyValue,
+  etcdPrefixes: EtcdPrefixes,
+): ObjectDetails | undefined {
+  const text = (value.length <= maxPreviewBytes && textFromBytes(value)?.trimEnd()) || '';
+  const isShown = /^\P{Cc}+$/u.test(text) && !isSecretText(key, text, etcdPrefixes);
+  return isShown || lease !== 0n
+    ? { ...(isShown && { preview: text }), ...(lease !== 0n && { hasLease: true }) }
+    : undefined;
+}
+
+function controllerOf(owners: JsonValue | undefined): string | undefined {
+  const owner = objectsAt(owners).find(({ controller }) => controller === true);
+  return owner && `${textAt(owner, 'kind')}/${textAt(owner, 'name')}`;
+}
+
+/**
+ * Returns the details of a stored object. Decrypts it if the connection has the key. Otherwise, the only detail of an
+ * encrypted object is its provider.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function openDetails(
+  target: ConnectionKey,
+  value: Uint8Array,
+  atRest: Pick<AtRestValues, 'open'> | undefined,
+  etcdPrefixes: EtcdPrefixes,
+  options: OpenOptions = {},
+): Promise<ObjectDetails | undefined> {
+  const { key } = target;
+  if (!atRest || isReadableAtRest(value)) {
+    return detailsOfValue(key, value, etcdPrefixes);
+  }
+  const { plaintext, protection } = await atRest.open(target, value, options);
+  const details = detailsOfValue(key, plaintext, etcdPrefixes);
+  if (protection?.kind !== 'opened') {
+    return details;
+  }
+  const { isPlaintextSecret: _, ...others } = details ?? {};
+  return { ...others, encryptedBy: protection.provider, isDecrypted: true };
+}

@@ -1,0 +1,112 @@
+/** The writes of changes that keep no values in memory, for their hazards. Only the keys of Kubernetes are read. */
+
+import { bytesFromText, concatBytes, startsWithBytes } from '../../../core/base/bytes';
+import { batchesOf } from '../../../core/base/collections';
+import type { KeyValue } from '../../../core/base/keyValue';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
+import { type EtcdPrefixes, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import type { MoveRequest } from '../../../core/writes/changeJournal';
+import { pagesBelow, readPages, readTogether } from '../../../core/writes/changePlan';
+import type { Rewrite, RewriteRequest } from '../../../core/writes/moveKeys';
+import { type CopyRewrite, obstacleTo } from '../../../core/writes/moveKeys';
+import { readStates } from '../../../core/writes/objectIdentities';
+import type { RestorationPlan } from '../../../core/writes/restoration';
+import type { CheckedWrite } from '../../values/shared/writeHazards';
+import type { UndoableWrite } from './undoableWrite';
+
+type Selection = Pick<RewriteRequest, 'prefix'> & { readonly keys: readonly Pick<KeyValue, 'key'>[] };
+
+/** Returns false if no key with a prefix can belong to an API server. */
+function canHaveObjects(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  const registries = Array.from(etcdPrefixes ?? registryPrefixes, registry => bytesFromText(`${registry}/`));
+  return registries.some(registry => startsWithBytes(prefix, registry) || startsWithBytes(registry, prefix));
+}
+
+async function* readObjects(
+  reader: KeyspaceReader,
+  { prefix, keys }: Selection,
+  revision?: bigint,
+): AsyncGenerator<KeyValue> {
+  if (prefix && !canHaveObjects(prefix, reader.etcdPrefixes)) {
+    return;
+  }
+  const isObject = ({ key }: Pick<KeyValue, 'key'>) => placeOfStoredKey(key, reader.etcdPrefixes) !== undefined;
+  const pages = prefix
+    ? pagesBelow(reader, prefix, { revision })
+    : readPages(reader, keys.filter(isObject), { revision });
+  for await (const page of pages) {
+    yield* page.filter(isObject);
+  }
+}
+
+export async function* writesOfMove(
+  reader: KeyspaceReader,
+  { from, to, isPrefix }: MoveRequest,
+  rewrite?: CopyRewrite,
+): AsyncGenerator<CheckedWrite> {
+  if (!canHaveObjects(to, reader.etcdPrefixes)) {
+    return;
+  }
+  for await (const page of isPrefix ? pagesBelow(reader, from, {}) : readPages(reader, [{ key: from }], {})) {
+    for (const original of page) {
+      const key = concatBytes(to, original.key.subarray(from.length));
+      if (!obstacleTo(original, key, reader.etcdPrefixes)) {
+        const changed = await rewrite?.(original);
+        yield { key, value: typeof changed === 'object' ? changed : original.value };
+      }
+    }
+  }
+}
+
+export async function* writesOfRewrite(
+  reader: KeyspaceReader,
+  request: RewriteRequest,
+  rewrite: Rewrite,
+): AsyncGenerator<CheckedWrite> {
+  for await (const before of readObjects(reader, request)) {
+    const value = await rewrite(before);
+    if (typeof value === 'object') {
+      yield { key: before.key, value, before };
+    }
+  }
+}
+
+export async function* writesOfRestoration(
+  source: KeyspaceReader,
+  target: KeyspaceReader,
+  { parts }: RestorationPlan,
+): AsyncGenerator<CheckedWrite> {
+  const objects = parts.flat().filter(({ key }) => placeOfStoredKey(key, target.etcdPrefixes));
+  for (const batch of batchesOf(objects, readTogether)) {
+    const dropped = batch.filter(({ state }) => !state);
+    const read = await readStates(source, dropped, {});
+    const existing = batch.filter(({ exists }) => exists);
+    const current = existing.length > 0 ? await target.ranges(existing.map(({ key }) => ({ key }))) : [];
+    for (const planned of batch) {
+      const state = planned.state ?? read[dropped.indexOf(planned)];
+      if (typeof state === 'object') {
+        yield { key: planned.key, value: state.value, before: current[existing.indexOf(planned)]?.keyValues[0] };
+      }
+    }
+  }
+}
+
+/** @throws EtcdscopeError `revision.compacted`, as the Undo itself would. */
+export async function* writesOfUndo(reader: KeyspaceReader, write: UndoableWrite): AsyncGenerator<CheckedWrite> {
+  const { applied = [], deletedPrefix, move, rewrite, revision } = write;
+  yield* applied.map(({ change: { key, before, value } }) => ({
+    key,
+    value: before?.value,
+    before: value && { value },
+  }));
+  if (deletedPrefix) {
+    yield* readObjects(reader, { prefix: deletedPrefix, keys: [] }, revision - 1n);
+  }
+  if (move && !move.request.isCopy) {
+    yield* writesOfMove(reader, { ...move.request, from: move.request.to, to: move.request.from });
+  }
+  if (rewrite) {
+    yield* readObjects(reader, rewrite.request, rewrite.request.revision);
+  }
+}

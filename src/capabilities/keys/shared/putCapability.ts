@@ -1,0 +1,400 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../../core/base/bytes';
+import { type EtcdscopeError, throwUnless } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { pipeName } from '../../../core/base/locations';
+import { readRegularFile } from '../../../core/base/regularFile';
+import { type ShapeType, text } from '../../../core/base/shape';
+import { readKey } from '../../../core/keyspace/keyReads';
+import { layersText } from '../../../core/kubernetes/decodedValue';
+import { isEditError } from '../../../core/kubernetes/editError';
+import { textAt } from '../../../core/kubernetes/json';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { decodeContent } from '../../../core/kubernetes/unpackValue';
+import { expectedState, writeIgnoringStatus } from '../../../core/writes/applyChanges';
+import { plainCodec } from '../../../core/writes/changePlan';
+import { withIdentities } from '../../../core/writes/objectIdentities';
+import type { ConnectionKey } from '../../../report/connectionConfiguration';
+import { keyFromInput, quoted } from '../../../report/keyInput';
+import { durationText, numberText, shortened } from '../../../report/messageText';
+import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
+import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../../clusterChange';
+import { optionName } from '../../commandText';
+import { decrypted } from '../../encryption/shared/connectionCodec';
+import { isEncryptionInUse, unusedKeyText } from '../../encryption/shared/encryptionInUse';
+import { describeWrite } from '../../keyContent';
+import { namespaceFields, objectField } from '../../nameFields';
+import { brokenSentence } from '../../values/brokenSentence';
+import { editProblemSentence } from '../../values/editProblemSentence';
+import { chooseEditMode, isObjectKey } from '../../values/shared/documentFormat';
+import { type DocumentText, encodeDocument } from '../../values/shared/encodeDocument';
+import { objectionLines, remarkLines, reviewWrite, type WriteReview } from '../../values/shared/reviewWrite';
+import { singleOutcome } from '../applyPlan';
+import { gateChange } from '../writeGate';
+import { type ChangedCluster, maxValueFileBytes, objectReader, undoLine, writableCluster } from './changedCluster';
+import { bypassLine, changeLine, connectionLine, kubernetesLine, plaintextRefusal } from './changeLines';
+import { parseTimeToLive, withNewLease } from './timeToLive';
+
+const input = inputOf({
+  key: objectField('create'),
+  ...namespaceFields(),
+  value: argument(field.text(l10n.t('The value. For a Kubernetes object, YAML or JSON.'), text(maxValueFileBytes))),
+  file: {
+    ...field.file(l10n.t('The file that contains the value. Without both, it is read from a pipe.')),
+    takesPipe: true,
+  },
+  ttl: field.text(
+    l10n.t('Has etcd delete the key after this time, such as 30s or 2h.'),
+    (value): value is string => typeof value === 'string' && parseTimeToLive(value) !== undefined,
+  ),
+  exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
+  skipValidation: field.flag(
+    l10n.t('Writes a value even if the API server would refuse it, or if its format is unusual for its key.'),
+  ),
+});
+
+export const putCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
+  title: l10n.t('Write Key'),
+  description: l10n.t(
+    'Writes the value of a key. A Kubernetes object is encoded and encrypted as the API server stores it.',
+  ),
+  needs: 'cluster',
+  effect: 'changes',
+  input,
+  run: async (source, { key, value, file, ...options }, context) => {
+    const cluster = await writableCluster(source, context);
+    const content = await readContent(value, file, context);
+    if (!content) {
+      return refusedChange(
+        l10n.t(
+          'Nothing was written: specify either a value or {0}, or use a pipe that is not empty.',
+          optionName('file'),
+        ),
+      );
+    }
+    const stored = keyFromInput(key);
+    return keyWrite(cluster, stored, content, { ...options, before: await readKey(cluster.store, stored) }, context);
+  },
+  report: change => changeReport(putCapability.title, change),
+};
+
+/** Returns undefined unless exactly one value is given. An empty pipe is usually that of a command that has failed. */
+async function readContent(
+  value: string | undefined,
+  file: string | undefined,
+  { readPipe }: RunContext,
+): Promise<Uint8Array | undefined> {
+  if (value !== undefined) {
+    return file === undefined ? bytesFromText(value) : undefined;
+  }
+  return file === undefined || file === pipeName
+    ? readPipe?.(maxValueFileBytes)
+    : readRegularFile(file, maxValueFileBytes);
+}
+
+interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipValidation' | 'ttl'> {
+  /** The state that the write replaces; undefined for a new key. */
+  readonly before: KeyValue | undefined;
+  /** Set if a person has typed the value, and can answer. As in the editor, its last line break is then kept. */
+  readonly interactive?: {
+    /** Asks about the objection of a review, if it has one. @throws EtcdscopeError `cancelled` if the user declines. */
+    confirmObjection(review: WriteReview): Promise<void>;
+  };
+}
+
+/**
+ * Plans the write of one key. Unless it is `interactive`, it refuses what the editor would only warn about, because
+ * `--yes` is given before a warning can be read.
+ */
+export async function keyWrite(
+  cluster: ChangedCluster,
+  key: Uint8Array,
+  content: Uint8Array,
+  options: WriteOptions,
+  context: RunContext,
+): Promise<ClusterChange> {
+  try {
+    return await checkedWrite(cluster, key, content, options, context);
+  } catch (error) {
+    throwUnless(error, 'edit.invalid');
+    return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error, options));
+  }
+}
+
+/** A value that is encoded, but not yet encrypted. */
+type PreparedValue = Awaited<ReturnType<typeof prepareValue>>;
+
+type SealedValue = Awaited<ReturnType<ChangedCluster['atRest']['seal']>>;
+
+/** A write that is ready to be confirmed. */
+interface CheckedWrite extends SealedValue, Pick<PreparedValue, 'trimmed' | 'layers'> {
+  readonly key: Uint8Array;
+  readonly before: KeyValue | undefined;
+  /** The TTL of a new lease. */
+  readonly seconds: number | undefined;
+  readonly review: WriteReview;
+}
+
+async function checkedWrite(
+  cluster: ChangedCluster,
+  key: Uint8Array,
+  content: Uint8Array,
+  options: WriteOptions,
+  context: RunContext,
+): Promise<ClusterChange> {
+  const { skipValidation = false, ttl = '', before } = options;
+  const { atRest, configuration, store } = cluster;
+  const target = { connectionId: configuration.id, key };
+  const seconds = parseTimeToLive(ttl);
+  const { given, stored, replaces, plaintext, trimmed, layers } = await prepareValue(cluster, target, content, options);
+  const outdated = refuseOutdatedObject(key, given.plaintext, options, store.etcdPrefixes);
+  if (outdated) {
+    return outdated;
+  }
+  const needsEncryption =
+    before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
+  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption && !seconds) {
+    return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
+  }
+  const review = await reviewWrite(
+    { atRest, reader: store },
+    target,
+    { edited: plaintext, stored: stored?.plaintext },
+    store.etcdPrefixes,
+  );
+  const refusal = refuseOnObjection(key, review, options, store.etcdPrefixes);
+  if (refusal) {
+    return refusal;
+  }
+  await options.interactive?.confirmObjection(review);
+  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the
+  // configuration yet.
+  const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
+  const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
+  if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
+    return refusedChange(plaintextRefusal(key));
+  }
+  if (encryption && !replaces && !skipValidation && !(await isEncryptionInUse(store, key, encryption))) {
+    return refusedChange(
+      l10n.t("Nothing was written: it would be encrypted with the key '{0}'.", shortened(encryption.keyName)),
+      unusedKeyText(),
+      l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+    );
+  }
+  const change = await planWrite(
+    cluster,
+    { key, before, value, encryption, seconds, review, trimmed, layers },
+    context,
+  );
+  return gateChange(cluster, { change, writes: [{ key, value, before }] }, { skipValidation, signal: context.signal });
+}
+
+/** Decrypts the given and the stored value, and encodes the given one. */
+async function prepareValue(
+  { atRest, store }: ChangedCluster,
+  target: ConnectionKey,
+  content: Uint8Array,
+  { exact: isExact = false, before, interactive }: WriteOptions,
+) {
+  const { key } = target;
+  const given = await decrypted(atRest, target, content);
+  const opened = before && (await atRest.open(target, before.value));
+  // A good value that is already encrypted repairs one that the configuration cannot decrypt.
+  const isRepair = given.protection !== undefined && opened?.protection?.kind === 'locked';
+  const stored = before && !isRepair ? await decrypted(atRest, target, before.value) : undefined;
+  const trimmed =
+    isExact || interactive || !stored
+      ? undefined
+      : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
+  const { plaintext, layers } = await encoded(
+    target,
+    trimmed ?? given.plaintext,
+    before && stored && { ...before, value: stored.plaintext },
+    isExact,
+    store.etcdPrefixes,
+  );
+  const replaces = isRepair ? given.protection : stored?.protection;
+  return { given, stored, replaces, plaintext, trimmed, layers };
+}
+
+function refuseOutdatedObject(
+  key: Uint8Array,
+  plaintext: Uint8Array,
+  { before, skipValidation }: WriteOptions,
+  etcdPrefixes: EtcdPrefixes,
+): ClusterChange | undefined {
+  // kubectl prints the revision of an object, and the API server refuses to replace a later one.
+  const version = textAt(decodeContent(key, plaintext, etcdPrefixes).object, 'metadata', 'resourceVersion');
+  if (
+    before &&
+    version &&
+    version !== String(before.modRevision) &&
+    !skipValidation &&
+    isObjectKey(key, etcdPrefixes)
+  ) {
+    return refusedChange(
+      l10n.t(
+        'Nothing was written: {0} was changed since the resourceVersion in this text. Read it again.',
+        quoted(key),
+      ),
+      // --skip-validation would also skip the checks that have not run yet.
+      l10n.t('To overwrite that change, remove metadata.resourceVersion from the text.'),
+    );
+  }
+  return undefined;
+}
+
+function refuseOnObjection(
+  key: Uint8Array,
+  review: WriteReview,
+  { exact: isExact, skipValidation, interactive }: WriteOptions,
+  etcdPrefixes: EtcdPrefixes,
+): ClusterChange | undefined {
+  if (review.objection === 'undecodable') {
+    return refusedChange(
+      l10n.t(
+        'Nothing was written: the API server could not decode this value, and could not list its resource while {0} exists.',
+        quoted(key),
+      ),
+    );
+  }
+  if (review.objection && !skipValidation && !interactive && !(isExact && review.objection === 'unusual')) {
+    return {
+      ...refusedChange(
+        {
+          refused: l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key)),
+          omitted: l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
+          unusual: l10n.t('Nothing was written: programs that read {0} can fail on this value.', quoted(key)),
+        }[review.objection],
+        l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+      ),
+      consequences: [
+        { title: l10n.t('Reasons'), items: objectionLines(key, review, etcdPrefixes).map(line => [line]) },
+      ],
+    };
+  }
+  return undefined;
+}
+
+async function planWrite(
+  cluster: ChangedCluster,
+  { key, before, value, encryption, seconds, review, trimmed, layers }: CheckedWrite,
+  context: RunContext,
+): Promise<ClusterChange> {
+  const { configuration, store } = cluster;
+  return {
+    effects: [{ action: before ? 'overwrite' : 'create', key }],
+    ...questionOf(configuration, {
+      question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
+      confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),
+      lines: [
+        connectionLine(configuration),
+        bypassLine([{ key }], store.etcdPrefixes),
+        changeLine(await describeWrite(key, before?.value ?? emptyBytes, value, store.etcdPrefixes, context), [
+          before?.value.length,
+          value.length,
+        ]),
+        ...remarkLines(review.remarks.filter(({ isHazard }) => !isHazard)),
+        trimmed &&
+          l10n.t(
+            'The line break at the end is not written, because the current value has none. To keep it, use {0}.',
+            optionName('exact'),
+          ),
+        before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
+        seconds !== undefined &&
+          l10n.t('The key gets a new lease, and is DELETED in {0}.', durationText(seconds * 1000)),
+        seconds !== undefined && kubernetesLine([key], store.etcdPrefixes),
+        !seconds && before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
+        layers && l10n.t('Packed as the current value is: {0}.', layersText(layers)),
+        encryption &&
+          l10n.t("Encrypted at rest by {0} with the key '{1}'.", encryption.provider, shortened(encryption.keyName)),
+        before && undoLine(cluster, 'memory'),
+      ],
+      extent: { existingKeys: before ? 1 : 0 },
+    }),
+    apply: async ({ writer }) => {
+      const current = await writer(cluster);
+      const write = (lease?: bigint) =>
+        writeIgnoringStatus(objectReader(cluster, current), before, state =>
+          current.put(key, value, { ...expectedState(state), lease }),
+        );
+      const written = seconds ? await withNewLease(current, seconds, write) : await write();
+      const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(written.revision));
+      return singleOutcome(cluster, key, { ...written, value }, sentence);
+    },
+  };
+}
+
+/**
+ * Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise
+ * undefined.
+ */
+function withoutAddedLineEnd(
+  key: Uint8Array,
+  content: Uint8Array,
+  stored: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Uint8Array | undefined {
+  const before = decodeContent(key, stored, etcdPrefixes);
+  const lacksEnd = chooseEditMode(key, before, etcdPrefixes) === 'text' && before.text?.endsWith('\n') === false;
+  const [end] =
+    (lacksEnd &&
+      textFromBytes(content)
+        ?.slice(-2)
+        .match(before.text?.endsWith('\r') ? /\n$/ : /\r?\n$/)) ||
+    [];
+  return end === undefined ? undefined : content.subarray(0, -end.length);
+}
+
+/** Encodes text as a save in the editor does. Other bytes stay as they are, except that an object keeps its uid. */
+async function encoded(
+  target: ConnectionKey,
+  content: Uint8Array,
+  before: KeyValue | undefined,
+  isExact: boolean,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<{ readonly plaintext: Uint8Array; readonly layers?: DocumentText['layers'] }> {
+  const { key } = target;
+  if (isExact || textFromBytes(content)?.includes('\0') !== false) {
+    const [change] = before
+      ? await withIdentities([{ key, value: content, lease: before.lease, before }], etcdPrefixes, {
+          codec: plainCodec,
+          keepsUids: true,
+        })
+      : [];
+    return { plaintext: change?.value ?? before?.value ?? content };
+  }
+  const layers =
+    before && !decodeContent(key, content, etcdPrefixes).layers
+      ? decodeContent(key, before.value, etcdPrefixes).layers
+      : undefined;
+  return { plaintext: await encodeDocument({ target, content, layers }, before?.value, etcdPrefixes), layers };
+}
+
+/** Maximum number of problems that are named. */
+const maxProblems = 5;
+
+function invalidValueLines(error: EtcdscopeError, { interactive }: WriteOptions): Lines {
+  if (isEditError(error)) {
+    return error.problems
+      .slice(0, maxProblems)
+      .map(problem =>
+        l10n.t('Line {0}, column {1}: {2}', String(problem.line), String(problem.column), editProblemSentence(problem)),
+      );
+  }
+  return [
+    describeInvalidValue(error),
+    !interactive &&
+      l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
+  ];
+}
+
+function describeInvalidValue(error: EtcdscopeError): string {
+  const { reason, line, column } = error.facts;
+  if (reason === 'brokenText') {
+    return brokenSentence(error.facts);
+  }
+  return reason === 'badJson'
+    ? l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', 'JSON', String(line), String(column))
+    : l10n.t('The new value or the current one is not text.');
+}

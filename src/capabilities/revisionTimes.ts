@@ -1,0 +1,136 @@
+/**
+ * Relates revisions to times, for everything that shows or asks for one. etcd stores no times. They are known from the
+ * responses of the cluster while the extension was connected ({@link RevisionClock}), from incremental backups, and
+ * from the Leases of Kubernetes (`leaseTimes.ts`).
+ */
+
+import { throwIfAborted, throwUnless } from '../core/base/errors';
+import type { CallOptions } from '../core/base/keyValue';
+import { currentRevision } from '../core/keyspace/keyReads';
+import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
+import type { PastRevision, TimeSpan } from '../core/keyspace/revisionClock';
+import { hasLeases, readLeaseSpan } from './leaseTimes';
+
+/** Milliseconds. Somebody who has just connected has no use for the times since then. */
+const minKnown = 60_000;
+
+/** Milliseconds. A shorter time between two renewals of Leases is shown as one moment. */
+const moment = 60_000;
+
+/**
+ * Milliseconds. Kubernetes renews its Leases every few seconds, so they are only read if they can be more exact than
+ * this.
+ */
+const exact = 10_000;
+
+export interface TimeOptions extends CallOptions {
+  /** True if the time is shown with seconds: then a short span is not reduced to its beginning. */
+  readonly isExact?: boolean;
+}
+
+/**
+ * Returns when a revision was written; undefined if that is unknown. Never rejects: the time is an addition to a
+ * revision.
+ */
+export function timeOfRevision(
+  reader: KeyspaceReader,
+  revision: bigint,
+  options: TimeOptions = {},
+): Promise<TimeSpan | undefined> {
+  return readTime(reader, revision, options).catch(() => reader.clock?.timeOf(revision));
+}
+
+/**
+ * Like {@link timeOfRevision}.
+ * @throws any error of the reader, unless it means that no Lease of that revision can be read.
+ */
+async function readTime(
+  reader: KeyspaceReader,
+  revision: bigint,
+  { isExact = false, ...options }: TimeOptions,
+): Promise<TimeSpan | undefined> {
+  const recorded = reader.recordedTimeOf?.(revision);
+  if (recorded !== undefined) {
+    return { from: recorded, to: recorded };
+  }
+  const seen = reader.clock?.timeOf(revision);
+  if (seen && seen.to - seen.from <= exact) {
+    return seen;
+  }
+  const renewed = await readLeaseSpan(reader, revision, options).catch((error: unknown) => {
+    throwUnless(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied');
+    return undefined;
+  });
+  const from = Math.max(renewed?.from ?? 0, seen?.from ?? 0);
+  const to = Math.min(renewed?.to ?? Number.POSITIVE_INFINITY, seen?.to ?? Number.POSITIVE_INFINITY);
+  // The clock of whoever renews a Lease can be wrong, and anybody who can write one can set any time.
+  return !renewed || from > to ? seen : { ...renewed, from, to: to - from <= moment && !isExact ? from : to };
+}
+
+export type RevisionAtTime =
+  /** `time` is when the revision is last known to have been the current one. */
+  | ({ readonly kind: 'found' } & PastRevision)
+  /** The first revision with a known time is later. */
+  | { readonly kind: 'tooEarly'; readonly first: PastRevision }
+  /** The file ends before that time. */
+  | { readonly kind: 'tooLate'; readonly end: TimeSpan }
+  | { readonly kind: 'unknown' };
+
+/** Milliseconds after the last renewal of a Lease that a file can still cover. */
+const maxAfterEnd = 60_000;
+
+/**
+ * Returns the last revision that is known to be before a time.
+ * @param time In milliseconds since 1970.
+ * @throws any error of the reader; `cancelled`.
+ */
+export async function revisionAtTime(
+  reader: KeyspaceReader,
+  time: number,
+  signal?: AbortSignal,
+): Promise<RevisionAtTime> {
+  const seen = reader.clock?.revisionAt(time);
+  if (seen && time - seen.time <= exact) {
+    return { kind: 'found', ...seen };
+  }
+  // A read that fails must not pass for a revision without a time: a compaction would remove too much.
+  const timeOf = (revision: bigint) => readTime(reader, revision, { signal, isExact: true });
+  const current = await currentRevision(reader, { signal });
+  const end = reader.clock ? undefined : await timeOf(current);
+  // With 02:40 for a file of last week, its last state would pass for that of today.
+  if (end && time > end.to + maxAfterEnd) {
+    return { kind: 'tooLate', end };
+  }
+  // Revisions without a time are the oldest ones: compacted, or from before the first Lease.
+  let last = seen?.revision ?? 0n;
+  let firstLater = current + 1n;
+  while (firstLater - last > 1n) {
+    throwIfAborted(signal);
+    const middle = (last + firstLater) / 2n;
+    [last, firstLater] = ((await timeOf(middle))?.to ?? 0) > time ? [last, middle] : [middle, firstLater];
+  }
+  let lastTime: number | undefined;
+  if (last === seen?.revision) {
+    lastTime = seen.time;
+  } else if (last !== 0n) {
+    lastTime = (await timeOf(last))?.to;
+  }
+  if (lastTime !== undefined) {
+    return lastTime <= time ? { kind: 'found', revision: last, time: lastTime } : { kind: 'unknown' };
+  }
+  const first = await timeOf(firstLater);
+  return first ? { kind: 'tooEarly', first: { revision: firstLater, time: first.to } } : { kind: 'unknown' };
+}
+
+/**
+ * Returns the time since which revisions can be found by their time: 0 if Kubernetes knows all of them, undefined if no
+ * time is known. Never rejects.
+ */
+export async function timesSince(reader: KeyspaceReader, options: CallOptions = {}): Promise<number | undefined> {
+  const areKnown = await hasLeases(reader, options);
+  const { since } = reader.clock ?? {};
+  if (areKnown) {
+    return 0;
+  }
+  return since !== undefined && Date.now() - since >= minKnown ? since : undefined;
+}

@@ -1,0 +1,115 @@
+/**
+ * What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl
+ * (`parseObjectQuery`).
+ */
+
+import { bytesFromText, concatBytes } from '../../../core/base/bytes';
+import { presentItems } from '../../../core/base/collections';
+import { type Clues, clueOf } from '../../../core/keyspace/keyCache';
+import { keyPattern, literalParts, spellingsOf } from '../../../core/keyspace/keyPattern';
+import { keyText } from '../../../core/keyspace/keyText';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import { type ObjectQuery, parseObjectQuery } from '../../../core/kubernetes/valueQuery';
+
+/**
+ * How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts
+ * of its text.
+ */
+export type KeyMatch = 'name' | 'kind' | 'text';
+
+export interface QueryScope {
+  readonly namespace?: string | undefined;
+  readonly allNamespaces?: boolean | undefined;
+}
+
+export interface KeyQuery {
+  /** True if the text names a kind that is built into Kubernetes, or has an option of kubectl. */
+  readonly isForKubectl: boolean;
+  /** Returns undefined if the key does not match. */
+  matchOf(key: Uint8Array): KeyMatch | undefined;
+  /** As {@link matchOf}. If the text names one object, as `cm/web` does, `web-2` does not match. */
+  matches(key: Uint8Array): boolean;
+  /**
+   * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster
+   * than {@link matchOf}.
+   * @param onlyKinds True if keys that match only by their text are not wanted.
+   */
+  cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
+}
+
+export function scopedText(typed: string, { namespace, allNamespaces }: QueryScope): string {
+  if (namespace) {
+    return `${typed} -n ${namespace}`;
+  }
+  return allNamespaces ? `${typed} -A` : typed;
+}
+
+/** @param scope The options of kubectl, if they are not in the text. */
+export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: QueryScope = {}): KeyQuery {
+  const text = scopedText(typed, scope);
+  const parsed = parseObjectQuery(text);
+  const { words, namespace, hasSyntax, readings } = parsed;
+  const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);
+  const hasText = keyPattern(text);
+  const hasWords = keyPattern(words.join(' '));
+  const kinds = readings.map(reading => ({ ...reading, hasOthers: keyPattern(reading.otherWords.join(' ')) }));
+
+  const matchOfObject = (key: Uint8Array, object: RegistryKey, name: string): KeyMatch | undefined => {
+    // As in kubectl, the namespace does not matter for kinds that have none.
+    if (namespace !== undefined && (object.namespace ?? namespace) !== namespace) {
+      return undefined;
+    }
+    const kind = kinds.find(each => each.isKindOf(object) && each.hasOthers(`${object.namespace ?? ''}/${name}`));
+    if (kind) {
+      const names = [name, `${object.namespace}/${name}`].map(each => each.toLowerCase());
+      return kind.otherWords.some(word => names.includes(word)) ? 'name' : 'kind';
+    }
+    // A namespace includes its own Namespace object, which is deleted together with it.
+    const isInside = namespace === undefined || (object.what === 'namespace' ? name : object.namespace) === namespace;
+    return isInside && !(hasSyntax && hasKind) && hasWords(keyText(key)) ? 'text' : undefined;
+  };
+  const matchOf = (key: Uint8Array) => {
+    const object = describeRegistryKey(key, etcdPrefixes);
+    if (object?.name !== undefined) {
+      return matchOfObject(key, object, object.name);
+    }
+    return spellingsOf(key).some(hasText) ? 'text' : undefined;
+  };
+  const isPrinted = readings[0]?.isBuiltIn && /^[A-Z][\w.]+ [\w-]+\/[\w.:-]+$/.test(parsed.typedWords.join(' '));
+  const isPath = /^[a-z][a-z\d.,-]*\/[\w.:-]+$/.test(words.join(' '));
+  const matches = (key: Uint8Array) => {
+    const match = matchOf(key);
+    // `pods/shop` is also a part of the keys of a namespace, but `ns/shop` is not meant as the end of
+    // `controllerrevisions/shop`.
+    const isOfObject =
+      isPath && (match === 'kind' || (match === 'text' && hasKind && describeRegistryKey(key, etcdPrefixes)));
+    const isOtherName = isOfObject && (hasSyntax || !keyText(key).toLowerCase().includes(`/${words[0]}`));
+    return isPrinted ? match === 'name' : match !== undefined && !isOtherName;
+  };
+  return { isForKubectl: hasKind || hasSyntax, matchOf, matches, cluesIn: cluesOf(parsed, etcdPrefixes) };
+}
+
+/** The maximum number of clues. They are only an optimization, so further ones can be dropped. */
+const maxClues = 8;
+const anyName = bytesFromText('x');
+
+function cluesOf({ words, namespace = '', readings }: ObjectQuery, etcdPrefixes: EtcdPrefixes): KeyQuery['cluesIn'] {
+  // Clues are compared with the escaped key, and names with the unescaped one. So only parts without escapes can be
+  // clues.
+  const partsOf = (word: string) => literalParts(word).filter(part => keyText(bytesFromText(part)) === part);
+  const ofWords = readings
+    .flatMap(({ directories }, index) => {
+      const [kind = '', ...name] = (words[index] as string).split('/');
+      return [...partsOf(name.join('/')).map(part => [part]), ...partsOf(kind).map(part => [part, ...directories])];
+    })
+    .slice(0, maxClues)
+    .map(clueOf);
+  const ofNamespace = partsOf(namespace)
+    .slice(0, 1)
+    .map(part => clueOf([part]));
+  const ofKinds = clueOf(readings.flatMap(({ directories }) => directories));
+  return (directory, onlyKinds) => {
+    const hasNamespaces = describeRegistryKey(concatBytes(directory, anyName), etcdPrefixes)?.namespace !== undefined;
+    return presentItems([onlyKinds && ofKinds, ...ofWords, ...(hasNamespaces ? ofNamespace : [])]);
+  };
+}
