@@ -49,7 +49,7 @@ export interface ChangeControl {
 }
 
 /**
- * What a confirmed change gets. Only `vscode/shared/writes/clusterChanges.ts` and `cli/applyChange.ts` create it, so
+ * What a confirmed change gets. Only `vscode/shared/writes/confirmChange.ts` and `cli/applyInTerminal.ts` create it, so
  * nothing is written without its question.
  */
 export interface ApplyContext extends ChangeControl {

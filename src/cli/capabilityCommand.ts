@@ -29,7 +29,7 @@ import { junitOfReport } from '../report/writers/reportJunit';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import type { DigestTiming } from '../sources/openFileSource';
-import { applyChange, reportInterrupted } from './applyChange';
+import { applyChange, reportInterrupted } from './applyInTerminal';
 import { checkOutputs } from './checkOutputs';
 import { refuseConvertedArguments } from './convertedArguments';
 import { areDataDirectories, collectDiagnostics, openNamedNodes } from './diagnostics';

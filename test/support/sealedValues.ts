@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ConnectionVaults } from '../../src/capabilities/encryption/shared/connectionVaults';
+import { ConnectionVaults } from '../../src/capabilities/encryption/shared/vaultsByConnection';
 import { encryptAtRest } from '../../src/core/encryption/atRestCiphers';
 import { parseEncryptionConfiguration } from '../../src/core/encryption/configurationText';
 import type { Connection } from '../../src/vscode/shared/connections/connection';

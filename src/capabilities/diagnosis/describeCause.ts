@@ -15,7 +15,7 @@ import { isOneSided } from './nextRequest';
 import { nodeCauseTexts } from './nodeCauseTexts';
 import { type OtherText, symptomTexts } from './otherTexts';
 import { programText } from './programTexts';
-import { refusedRequestText } from './refusalTexts';
+import { refusedRequestText } from './refusedRequestText';
 
 const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
   ...memberCauseTexts,

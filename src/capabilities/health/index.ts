@@ -20,7 +20,7 @@ export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';
 export { type ClusterView, clusterView, lastKnownView } from './members/dashboardView';
 export { membersCapability } from './members/membersCapability';
-export type { KnownMember } from './members/memberView';
+export type { KnownMember } from './members/oneMemberView';
 export { memberText, statusJson } from './members/statusJson';
 export type { OverviewButton } from './overview/overviewView';
 export { type ClusterKnowledge, isHealthOvertaken, overviewView } from './overview/overviewView';

@@ -24,7 +24,6 @@ import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { localSpanText, utcSpanText } from '../timeSpanTexts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
-import { readTimes, readUsers, spanOf } from './readTimes';
 import { readRevisionDetails } from './revisionDetails';
 import {
   foldStatus,
@@ -34,6 +33,7 @@ import {
   revisionRows,
   rowWords,
 } from './revisionRow';
+import { readTimes, readUsers, spanOf } from './revisionRowTimes';
 import { type WriteButton, writeButtons } from './writeButtons';
 
 const input = inputOf({

@@ -21,17 +21,17 @@ export {
   type Selection,
   selectDifferences,
 } from './compare/selectDifferences';
-export { type DeletedInput, deletedCapability } from './deleted/deletedCapability';
 export { findMomentBefore } from './deleted/deletedKeyList';
 export type { DeletedButton, DeletedKeys, KeysOfSource } from './deleted/deletedReport';
 export { maxReadBytes } from './deleted/deletionGroups';
+export { type DeletedInput, deletedCapability } from './deleted/listDeletedCapability';
 export type { SearchedSource } from './deleted/locateDeleted';
 export { type DeletedSelection, selectDeleted } from './deleted/selectDeleted';
 export { logActivityCapability } from './logActivity/logActivityCapability';
+export { bulkRestoration, type ComparedKeys, limitedText, unlistedText } from './restore/bulkRestoration';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
 export { definitionContent } from './restore/definitionContent';
-export { keyRestoration, readFormerState } from './restore/keyRestoration';
-export { type ComparedKeys, keysRestoration, limitedText, unlistedText } from './restore/keysRestoration';
 export { restoreCapability } from './restore/restoreCapability';
 export { detailLines } from './restore/restoreCheckTexts';
 export { adoptPrefixes } from './restore/restoreSource';
+export { readFormerState, singleRestoration } from './restore/singleRestoration';

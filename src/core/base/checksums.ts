@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 
-// * CRC-32C (Castagnoli, reflected polynomial 0x1EDC6F41), which etcd computes over the content of a file. Processes 16
+// CRC-32C (Castagnoli, reflected polynomial 0x1EDC6F41), which etcd computes over the content of a file. Processes 16
 // bytes per step.
 
 const polynomial = 0x82f63b78;

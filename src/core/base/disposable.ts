@@ -1,6 +1,6 @@
 /** Things that must be released, and events to which one subscribes. */
 
-// * Register every long-lived object you create. A store that is already disposed immediately disposes objects that are
+// Register every long-lived object you create. A store that is already disposed immediately disposes objects that are
 // added.
 
 export interface Disposable {

@@ -32,7 +32,7 @@ export function socketPathOf(endpoint: string): string | undefined {
   return /^unix:\/\/(\/[\w./:+-]{1,200})$/.exec(endpoint.trim())?.[1];
 }
 
-// * A route is an address and the host from which it is dialed: `https://127.0.0.1:2379` is a different member on each
+// A route is an address and the host from which it is dialed: `https://127.0.0.1:2379` is a different member on each
 // node. Only a connection with several hosts names them, so the name of every other route is its URL.
 
 /** Neither a URL nor a host contains a space. */

@@ -13,7 +13,7 @@ import { EtcdscopeError } from './errors';
 import { isSameMachine, machineMarks } from './internal/machineMarks';
 import { createPrivateFile, isOpenedOutput, readRegularFile, removeAtExit, syncFolder } from './regularFile';
 
-// * The process that works in a temporary folder, such as a local member. It must end before the folder is deleted, also
+// The process that works in a temporary folder, such as a local member. It must end before the folder is deleted, also
 // if the process that started it was killed.
 
 const run = promisify(execFile);
@@ -78,7 +78,7 @@ async function readCommand(pid: number): Promise<string> {
   }
 }
 
-// * Names of files and folders that say which process they belong to. What a killed process has left is recognized by its
+// Names of files and folders that say which process they belong to. What a killed process has left is recognized by its
 // name, and what another window still uses is never touched.
 
 /** The machine, the process, when it started, and a random part. Earlier versions did not write when it started. */
@@ -180,7 +180,7 @@ async function findStart(pid: number): Promise<string | undefined> {
   }
 }
 
-// * Small private files about work in progress, in folders that all processes of the user share. The notes of a killed
+// Small private files about work in progress, in folders that all processes of the user share. The notes of a killed
 // process stay, and the next one learns from them what is left to clean up or to finish.
 
 export interface Note {
@@ -275,7 +275,7 @@ function noteAt(path: string): Note {
   return { remove: () => rm(path, { force: true }).catch(() => undefined) };
 }
 
-// * Files and folders that get their names when they are complete. Until then they can contain Secrets, so they must not
+// Files and folders that get their names when they are complete. Until then they can contain Secrets, so they must not
 // stay behind, however the process ends.
 
 /** What {@link partialPath} adds to a name, and what is deleted later has. No other program uses such names. */

@@ -10,7 +10,7 @@ import { startsWithBytes } from './bytes';
 import type { Disposable } from './disposable';
 import { EtcdscopeError, isEtcdscopeError, throwUnless } from './errors';
 
-// * Keeps a command from replacing a file that it has opened. Its arguments do not name all of them: a database has a
+// Keeps a command from replacing a file that it has opened. Its arguments do not name all of them: a database has a
 // `-wal` file beside it.
 
 /** For each existing output of the running command, whether it has been opened. */
@@ -38,7 +38,7 @@ export function isOpenedOutput(file: Stats): boolean {
   return outputs.getStore()?.get(identify(file)) === true;
 }
 
-// * The only module that opens files (a test verifies this). Opening a named pipe blocks until a process opens its other
+// The only module that opens files (a test verifies this). Opening a named pipe blocks until a process opens its other
 // end, and it blocks one of the four threads that do all file access of a process (libuv's thread pool). Four pipes in
 // place of snapshots prevented every extension in the window from reading files.
 
@@ -186,7 +186,7 @@ export function removeAtExit(paths: readonly string[]): Disposable {
   return { dispose: () => void process.off('exit', remove) };
 }
 
-// * Reads the text files that users choose. Windows PowerShell writes UTF-16 with `>`, and UTF-8 with a byte order mark
+// Reads the text files that users choose. Windows PowerShell writes UTF-16 with `>`, and UTF-8 with a byte order mark
 // with `-Encoding utf8` (about_Character_Encoding). Not for values of keys, which are stored byte for byte.
 
 const utf8Mark = Uint8Array.of(0xef, 0xbb, 0xbf);

@@ -22,7 +22,7 @@ export async function findProgram(names: readonly string[], folders: readonly st
   return undefined;
 }
 
-// * The shell into which the user pastes a command that runs on this machine. Commands for a node are always for a POSIX
+// The shell into which the user pastes a command that runs on this machine. Commands for a node are always for a POSIX
 // shell.
 
 /**

@@ -10,7 +10,7 @@ import { blanks, type ClientFiles, hostOf, type NodeProfile, type NodeSetup } fr
 import { type Cluster, clusterOf } from './clusterPicture';
 import type { Evidence } from './evidence';
 import { certain, type Finding, type RemarkId, type Rule, type SymptomId } from './finding';
-import { decideStates } from './internal/memberStates';
+import { decideStates } from './internal/decideStates';
 import { readDiagnostics, type UnreadFile } from './internal/readDiagnostics';
 import {
   answeredSpaceAlarm,
@@ -54,7 +54,7 @@ import { flagOf, type Member, peerUrlOf } from './knownMember';
 import type { DiagnosticFile } from './liveAnswer';
 import { signalsOf } from './memberRun';
 
-// * Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a
+// Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a
 // table in `logs`.
 
 export interface Diagnosis {

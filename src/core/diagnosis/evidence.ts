@@ -60,7 +60,7 @@ export function factIn(file: string, text = ''): Evidence {
   return { file, line: 0, text, time: 0 };
 }
 
-// * The part of etcd's code that has written a line. That says where to look, and is never a cause: bbolt also panics
+// The part of etcd's code that has written a line. That says where to look, and is never a cause: bbolt also panics
 // over an intact file.
 
 /** The first match counts. The names are those of the folders of etcd 3.4 to 3.7, and of its libraries. */

@@ -100,7 +100,7 @@ export function parseInitialCluster(value = ''): readonly (readonly [name: strin
   return entries.flatMap(([name, url]) => (name && url ? [[name, url] as const] : []));
 }
 
-// * Decides which lines of the programs around etcd are current: neither outdated by their own log, nor contradicted by a
+// Decides which lines of the programs around etcd are current: neither outdated by their own log, nor contradicted by a
 // member.
 
 /** A signal of a program other than etcd. */

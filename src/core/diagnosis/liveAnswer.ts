@@ -149,7 +149,7 @@ export function chooseMainAnswer(answers: readonly LiveAnswer[]): LiveAnswer | u
     .sort((a, b) => ranks.map(rank => Number(rank(b)) - Number(rank(a))).find(Boolean) ?? 0)[0];
 }
 
-// * Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its
+// Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its
 // client port.
 
 export interface PortAnswer {

@@ -1,6 +1,6 @@
 /** The messages of etcd and of the programs around it that name a cause. */
 
-// * What the programs around etcd say about it, from their source. Wordings of older releases are alternatives in the
+// What the programs around etcd say about it, from their source. Wordings of older releases are alternatives in the
 // same pattern.
 
 /** The releases or commits that were read. */

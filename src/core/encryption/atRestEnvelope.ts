@@ -5,7 +5,7 @@ import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import { concatBytes } from '../base/bytes';
 import type { AtRestNames } from '../kubernetes/atRestLabel';
 
-// * The envelope of a value that the API server encrypted before storing it (k8s.io/apiserver,
+// The envelope of a value that the API server encrypted before storing it (k8s.io/apiserver,
 // pkg/storage/value/encrypt).
 
 export interface EncryptedObject {

@@ -23,9 +23,9 @@ import {
   type EncryptionConfiguration,
   groupResourceText,
 } from './encryptionConfiguration';
+import { type Audited, findingsOf } from './internal/audit/auditFindings';
 import type { Verification } from './internal/audit/classTally';
 import { countEarlierPlaintext } from './internal/audit/earlierPlaintext';
-import { type Audited, findingsOf } from './internal/audit/findings';
 import { countLoggedPlaintext } from './internal/audit/loggedPlaintext';
 import { PluginSample } from './internal/audit/pluginSample';
 import { policyResult } from './internal/audit/policy';

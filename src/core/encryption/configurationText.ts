@@ -363,7 +363,7 @@ function keyFirst(provider: EncryptionProvider, keyName: string): EncryptionProv
     : provider;
 }
 
-// * k3s and RKE2 keep their CAs and their EncryptionConfiguration in etcd, encrypted with the token of the servers.
+// k3s and RKE2 keep their CAs and their EncryptionConfiguration in etcd, encrypted with the token of the servers.
 // Source: k3s-io/k3s at c5b15879 (February 2026), pkg/cluster/encrypt.go, pkg/clientaccess/token.go and
 // pkg/bootstrap/bootstrap.go.
 

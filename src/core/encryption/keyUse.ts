@@ -292,7 +292,7 @@ function opens(candidate: Candidate, key: Uint8Array, value: Uint8Array): boolea
   return candidate.kind === 'kms' || provenPlaintext(candidate, key, value) !== undefined;
 }
 
-// * Follows a rollout of an EncryptionConfiguration: counts all objects by the key with which they are stored, and keeps
+// Follows a rollout of an EncryptionConfiguration: counts all objects by the key with which they are stored, and keeps
 // the counts current through a watch, which takes the previous value of each write into account. Memory does not depend
 // on the number of objects.
 

@@ -98,7 +98,7 @@ function invalid(reason: string, endpoint?: string): EtcdscopeError {
   return new EtcdscopeError('configuration.invalid', { field: 'endpoints', reason, endpoint });
 }
 
-// * The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of
+// The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of
 // each endpoint.
 
 /** A Unix socket, or a port of this machine. */

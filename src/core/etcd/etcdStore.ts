@@ -40,7 +40,7 @@ import { Maintenance } from './internal/members/maintenance';
 import { maxOperations } from './internal/operationLimit';
 import { streamRange } from './internal/rangeStream';
 import { readUserPermissions, type UserPermissions } from './internal/userPermissions';
-import { Replays } from './internal/watch/replays';
+import { Replays } from './internal/watch/replayLimiter';
 import { watchCluster } from './internal/watch/watchCluster';
 import { Leases } from './leases';
 import type { MemberAccess, MemberReader } from './memberAccess';

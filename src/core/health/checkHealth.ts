@@ -315,7 +315,7 @@ function firstOne<Value>() {
   return { wait, settle };
 }
 
-// * The result of a health check, as plain data that JSON can represent: 64-bit numbers are strings, member ids are
+// The result of a health check, as plain data that JSON can represent: 64-bit numbers are strings, member ids are
 // hexadecimal as in etcdctl, byte sizes and counts are numbers.
 
 export type CheckId = AnyCheck['id'];

@@ -36,7 +36,7 @@ import {
 } from './memberState';
 import { fetchMetrics } from './readMetrics';
 
-// * Turns the answers of the members into their states. Health and Members take every judgment about a member from here.
+// Turns the answers of the members into their states. Health and Members take every judgment about a member from here.
 
 /** Only a health check has the list of alarms. */
 type Facts = Pick<ClusterFacts, 'members' | 'quorum' | 'leader' | 'revisionGap'> &
@@ -198,7 +198,7 @@ function explainSilence(member: MemberFacts, all: readonly MemberFacts[]): Unava
   return member.endpoints.some(({ isConfigured }) => isConfigured) ? 'silent' : 'unreachable';
 }
 
-// * Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they
+// Measures what clients ask of each member, as the difference between two readings of /metrics, and which keys they
 // write in between.
 
 export interface MethodLoad extends Pick<MethodCounters, 'calls' | 'failed' | 'messages'> {

@@ -17,7 +17,7 @@ import type {
   QuorumFacts,
 } from './healthFacts';
 
-// * The one state of a member that Health, Diagnose and Repair share. Each of them collects what it can see, and only
+// The one state of a member that Health, Diagnose and Repair share. Each of them collects what it can see, and only
 // this file judges it.
 
 /**

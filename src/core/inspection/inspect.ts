@@ -12,7 +12,7 @@ import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { findWorkerFile, maxBatchBytes, ValueThread } from './internal/threads/valueThread';
 import { packedSize, type TaskOrder } from './valueTasks';
 
-// * Divides the work on the values of a walk among threads, and returns the results in the order of the values. Only the
+// Divides the work on the values of a walk among threads, and returns the results in the order of the values. Only the
 // calling thread reads, so a member gets the same requests with and without threads.
 
 export interface ValueWork<Result> {

@@ -44,7 +44,7 @@ import { addWarnings } from './internal/whatChanged/warningEvents';
 import { fieldsFor, podLabelsOf } from './internal/whatChanged/writtenObject';
 import { ObjectReader, objectsAtOnce } from './objectReader';
 
-// * Explains a span of time in three steps. One pass over the writes collects the changes and the problems
+// Explains a span of time in three steps. One pass over the writes collects the changes and the problems
 // (`timelineFacts.ts`). Then the objects around each problem are read (`dependencies.ts`), and a table of rules finds
 // the changes among them that can explain it (`ranking.ts`).
 

@@ -18,7 +18,7 @@ import { ComparedSide, KeySequence, ValueComparison } from './internal/compare/c
 import type { KeyspaceReader, Span } from './keyspaceReader';
 import { clippedTo } from './readableKeyspace';
 
-// * Determines whether two sides are states of one history, in which equal revisions of a key mean equal values. The ids
+// Determines whether two sides are states of one history, in which equal revisions of a key mean equal values. The ids
 // of cluster and members do not show this: a cluster that was restored from a snapshot with the same names and the same
 // token has the same ids (etcd-io/etcd, etcdutl/snapshot, restore), but then writes different data at the same
 // revisions. Therefore this compares the keys: two histories that diverged contradict each other at the first key that
@@ -542,7 +542,7 @@ function sourceSpan(span: Span, { from, to }: PrefixMapping): Span | undefined {
   return equalBytes(rangeEnd, endOfKeyspace) ? undefined : { key, rangeEnd };
 }
 
-// * The names of hosts in a text: what differs between two environments, and is wrong in a value that was copied from one
+// The names of hosts in a text: what differs between two environments, and is wrong in a value that was copied from one
 // to the other.
 
 /** Characters of a text that are read. */

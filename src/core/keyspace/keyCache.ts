@@ -209,7 +209,7 @@ function columnOf(numbers: readonly number[]): Uint16Array | Float64Array {
   return numbers.every(number => number === (number & 0xffff)) ? new Uint16Array(numbers) : new Float64Array(numbers);
 }
 
-// * The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in
+// The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in
 // memory, and never contains values.
 
 /** A page, with the revision and the time at which it was last verified. */

@@ -3,7 +3,7 @@
 import { byteFromHex, bytesFromText, concatBytes, emptyBytes, latin1FromBytes } from '../base/bytes';
 import { EtcdscopeError, throwUnless } from '../base/errors';
 
-// * Displays keys as text: readable characters are unchanged, every other byte is escaped, and no two keys have the same
+// Displays keys as text: readable characters are unchanged, every other byte is escaped, and no two keys have the same
 // text.
 
 /**
@@ -181,7 +181,7 @@ function decodeSequenceLength(lead: number): number {
   return lead >= 0xf0 && lead <= 0xf4 ? 4 : 0;
 }
 
-// * Converts keys to URI paths and back. Each key has exactly one path, for any byte string.
+// Converts keys to URI paths and back. Each key has exactly one path, for any byte string.
 //
 // The path of a key that begins with `/` is the key itself. Any other key follows the marker segment `%relative`.
 // Within segments, `%XX` represents a byte that cannot be displayed or would be lost:

@@ -170,7 +170,7 @@ export const keysTogether: BatchLimits<{ readonly key: Uint8Array }> = {
   sizeOf: ({ key }) => key.length,
 };
 
-// * Cuts ranges of keys into disjoint pieces, so that one transaction returns which pieces have keys, how many, and the
+// Cuts ranges of keys into disjoint pieces, so that one transaction returns which pieces have keys, how many, and the
 // first key of each. For every count, the server walks its index over the whole range (0.22 µs per key, measured on
 // etcd 3.6), so pieces must not overlap. All functions here are pure: they only calculate ranges.
 

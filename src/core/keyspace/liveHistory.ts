@@ -9,7 +9,7 @@ import { readPast, readPastKeys } from './keyReads';
 import { type KeyspaceReader, keysTogether } from './keyspaceReader';
 import { maxPastRevisions } from './writeHistory';
 
-// * Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state
+// Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state
 // of the key just before its last write is the result of the previous write. This ends at the creation of the key.
 // Earlier revisions are available only as watch events, and for these a server reads all later revisions, of all keys.
 // So only recent ones are searched (see writeHistory.ts).

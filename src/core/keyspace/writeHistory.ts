@@ -65,7 +65,7 @@ export function hasPastValues(reader: object): reader is PastValuesReader {
   return 'countPastValues' in reader;
 }
 
-// * How far a watch may start behind the newest revision. A member loads all revisions in between, of all keys, while it
+// How far a watch may start behind the newest revision. A member loads all revisions in between, of all keys, while it
 // holds the lock of its writes, and that cannot be cancelled (etcd-io/etcd, server/storage/mvcc/watchable_store.go,
 // syncWatchers). A cluster that is never compacted has millions.
 

@@ -88,7 +88,7 @@ export class SecretCopies {
   }
 }
 
-// * Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as
+// Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as
 // secret.
 
 export interface ConcealOptions {

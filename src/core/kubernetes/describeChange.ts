@@ -25,7 +25,7 @@ import { type ChangePath, type PathPart, shownPair, shownPathText, shownValue, w
 import { decodeContent } from './unpackValue';
 import { hasEnvelope, readEnvelope, WireReader, wireType } from './wireFormat';
 
-// * Determines who wrote an object from its `metadata.managedFields`. What the entries prove, and what they do not, is
+// Determines who wrote an object from its `metadata.managedFields`. What the entries prove, and what they do not, is
 // derived from Kubernetes' apimachinery 0.32 and 0.36 (util/managedfields/internal) and structured-merge-diff v4 and v6
 // (merge/update.go):
 //
@@ -499,7 +499,7 @@ function fieldsExcept(value: Uint8Array, start: number, end: number, ignored: re
     .map(span => value.subarray(span.start, span.end));
 }
 
-// * Compares a value with the one that it replaces and with its neighbors. They are all that is known of the program that
+// Compares a value with the one that it replaces and with its neighbors. They are all that is known of the program that
 // reads it.
 
 /** `boolean` and the other names of JSON Schema. */

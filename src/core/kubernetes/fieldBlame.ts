@@ -27,7 +27,7 @@ import { writeJson, writeYaml } from './renderValue';
 import { hidesValues, type PathPart, shownPathText, shownValue } from './shownValue';
 import { decodeContent } from './unpackValue';
 
-// * Finds the managers of a field in `metadata.managedFields`. In the format FieldsV1 (apimachinery, metav1.FieldsV1), a
+// Finds the managers of a field in `metadata.managedFields`. In the format FieldsV1 (apimachinery, metav1.FieldsV1), a
 // field is `f:<name>`, and a list element is `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`. `.` means
 // the enclosing field itself. A member without children is owned with all its content.
 
@@ -452,7 +452,7 @@ export function fieldEdit(
   return { start, end: range.end, text: hasComment && written.includes('\n') ? `${written}\n` : written };
 }
 
-// * Records a direct edit in `metadata.managedFields`, as the API server records an update (structured-merge-diff v6,
+// Records a direct edit in `metadata.managedFields`, as the API server records an update (structured-merge-diff v6,
 // merge/update.go): the fields that it sets move to its entry, and those that it removes lose their managers. For the
 // format, see `fieldBlame.ts`.
 

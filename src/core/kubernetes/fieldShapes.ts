@@ -11,7 +11,7 @@ import { type FieldPath, isJsonObject, type JsonObject, type JsonValue, listAt, 
 import { without } from './objectKinds';
 import { type FieldType, findKind, findMessage, type MessageType } from './schema';
 
-// * What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom
+// What the fields of an object can be: from the schema table for built-in kinds, from its definition for a custom
 // resource.
 
 export interface FieldShape {
@@ -154,7 +154,7 @@ function schemaShape(schema: JsonObject): FieldShape {
   };
 }
 
-// * The fields of an object's text with their lines, determined by indentation only. This is fast enough for every
+// The fields of an object's text with their lines, determined by indentation only. This is fast enough for every
 // keystroke, and works for incomplete text. Supports block style YAML, as this extension writes it, and JSON with one
 // field per line.
 

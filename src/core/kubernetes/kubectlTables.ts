@@ -35,7 +35,7 @@ import {
   type TableWidth,
 } from './tableLayout';
 
-// * The tables of kubectl, as the API server of Kubernetes 1.34 makes them. test/controlPlane/kubectlTables.test.ts
+// The tables of kubectl, as the API server of Kubernetes 1.34 makes them. test/controlPlane/kubectlTables.test.ts
 // compares each cell.
 
 type ReadCell = (object: JsonValue) => Cell;
@@ -487,7 +487,7 @@ export function summarizeRow(layout: TableLayout, object: JsonValue): ObjectSumm
     : summary;
 }
 
-// * The table of a custom resource. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresource/tableconvertor.
+// The table of a custom resource. Source: k8s.io/apiextensions-apiserver, pkg/registry/customresource/tableconvertor.
 
 const maxColumns = 30;
 

@@ -49,7 +49,7 @@ export function isBuiltIn(group: string): boolean {
   return !group.includes('.') || group.endsWith('.k8s.io');
 }
 
-// * Returns what a person would apply to get an object again: without its identity, its status, and what Kubernetes fills
+// Returns what a person would apply to get an object again: without its identity, its status, and what Kubernetes fills
 // in. Sources: the field sets of k8s.io/apimachinery (ObjectMeta), the defaults of k8s.io/kubernetes, pkg/registry, and
 // the rules by which Velero restores objects (vmware-tanzu/velero, pkg/restore).
 

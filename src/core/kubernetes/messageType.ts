@@ -25,7 +25,7 @@ import { readSpans, type WireSpan } from './internal/encode/byteWriter';
 import { ProblemError, pathText, problemOf } from './json';
 import { WireReader, wireType } from './wireFormat';
 
-// * Checks bytes against a type. Decoders of protobuf accept almost anything: they skip unknown fields, cut numbers that
+// Checks bytes against a type. Decoders of protobuf accept almost anything: they skip unknown fields, cut numbers that
 // are too large and do not compare wire types. Saving what they return would lose data without a sign.
 
 export interface MessageFit {

@@ -4,7 +4,7 @@ import { childOf, isJsonObject, type JsonObject, type JsonValue, listAt, objectA
 import { openShiftDirectory } from './registryObjects';
 import { type RegistryKey, resourceNameOf } from './registryPath';
 
-// * Determines where the API server stores the objects of a kind. This is the inverse of registryPath.ts, which reads
+// Determines where the API server stores the objects of a kind. This is the inverse of registryPath.ts, which reads
 // keys.
 // Sources: the REST scopes and directories in k8s.io/kubernetes, pkg/registry and
 // pkg/kubeapiserver/default_storage_factory_builder.go; for custom resources k8s.io/apiextensions-apiserver.

@@ -10,7 +10,7 @@ import { isJsonObject, type JsonObject, type JsonValue, listAt, objectAt, object
 import { writeJson } from './renderValue';
 import { canonicalQuantity, type FieldType, findKind, type MessageType } from './schema';
 
-// * The aggregated APIs of a cluster. While one is unavailable, discovery is incomplete, and no namespace can be deleted.
+// The aggregated APIs of a cluster. While one is unavailable, discovery is incomplete, and no namespace can be deleted.
 
 /** All texts are from the cluster. */
 export interface UnavailableApi {

@@ -268,7 +268,7 @@ function missingDash(text: ObjectText, root: FieldShape, field: TextField, code:
   return text.textOf(place) === ' ' ? [{ kind: 'dash', place, text: '-' }] : [];
 }
 
-// * Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd.
+// Finds what an API server would have added to an edit, and what is missing if the edit is written directly to etcd.
 
 export interface Omission {
   /** `unallocated`: an address or a port is missing. */

@@ -3,7 +3,7 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { type FieldPath, tryParseJson } from './json';
 
-// * The formats of strings in Kubernetes' API. Source: k8s.io/apimachinery, pkg/util/validation, and the RFCs that it
+// The formats of strings in Kubernetes' API. Source: k8s.io/apimachinery, pkg/util/validation, and the RFCs that it
 // names.
 
 const label = /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/;
@@ -119,7 +119,7 @@ export const formats = {
 
 export type FormatName = keyof typeof formats;
 
-// * What an API server would say about an object. These are codes and facts; src/report/refusalText.ts has the sentences.
+// What an API server would say about an object. These are codes and facts; src/report/refusalText.ts has the sentences.
 
 type Bound = number | string;
 type NoFacts = Record<never, never>;

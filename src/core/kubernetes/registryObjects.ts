@@ -13,7 +13,7 @@ import {
   resourceNameOf,
 } from './registryPath';
 
-// * What keys and names of resources say about objects, for everything but the tree: `registryPath.ts` loads when VS Code
+// What keys and names of resources say about objects, for everything but the tree: `registryPath.ts` loads when VS Code
 // starts.
 
 const knownNames = new Set(

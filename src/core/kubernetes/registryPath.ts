@@ -2,7 +2,7 @@
 
 import { latin1FromBytes, textFromBytes } from '../base/bytes';
 
-// * Interprets the keys of the API server: `/registry/<resource>[/<namespace>]/<name>` for its own resources, with the
+// Interprets the keys of the API server: `/registry/<resource>[/<namespace>]/<name>` for its own resources, with the
 // group before the resource for all others (k8s.io/kubernetes, pkg/kubeapiserver/default_storage_factory_builder.go,
 // pkg/registry and k8s.io/apiserver, pkg/registry/generic).
 //

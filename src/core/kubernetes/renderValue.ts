@@ -129,7 +129,7 @@ function countBytes(count: number): string {
   return count === 1 ? '1 byte' : `${count.toLocaleString('en')} bytes`;
 }
 
-// * Writes YAML in kubectl's layout: two spaces, lists not indented below their key, multi-line strings as blocks.
+// Writes YAML in kubectl's layout: two spaces, lists not indented below their key, multi-line strings as blocks.
 //
 // This is a separate writer because the `yaml` package, which builds a node for every value, writes about 1,000 objects
 // of 2 KB a second, while listing and comparing need 10,000. The tests read the output of this writer with that

@@ -5,7 +5,7 @@ import { openShiftText } from './internal/schema/openShift.generated';
 import { schemaText } from './internal/schema/schema.generated';
 import { distinctKind } from './objectKinds';
 
-// * The API messages of Kubernetes and OpenShift, read from the generated tables on first use, message by message:
+// The API messages of Kubernetes and OpenShift, read from the generated tables on first use, message by message:
 // opening an object reads only the few messages that it consists of.
 //
 // The table is a text with one fact per line:
@@ -214,7 +214,7 @@ function isScalar(type: FieldType['type']): boolean {
   return scalarTypeNames.some(name => name === type);
 }
 
-// * Formats resource quantities as Kubernetes prints them (k8s.io/apimachinery, pkg/api/resource): with the largest
+// Formats resource quantities as Kubernetes prints them (k8s.io/apimachinery, pkg/api/resource): with the largest
 // suffix that keeps the number whole. Stored quantities are nearly always in that form already.
 
 /**

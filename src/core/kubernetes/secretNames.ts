@@ -95,7 +95,7 @@ export function isSecretPath(key: Uint8Array): boolean {
   );
 }
 
-// * Finds credentials in a text by their formats and by the names before them. Each pattern takes time in proportion to
+// Finds credentials in a text by their formats and by the names before them. Each pattern takes time in proportion to
 // the text.
 
 /** The maximum number of credentials that are returned for a text. One is enough to hide it. */

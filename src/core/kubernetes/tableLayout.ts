@@ -3,7 +3,7 @@
 import { type JsonObject, type JsonValue, objectsAt, timeAt } from './json';
 import { type FieldSelection, selectFields } from './schema';
 
-// * The cells of a table as plain JSON, so that a view can keep them while their ages count. A webview may import this
+// The cells of a table as plain JSON, so that a view can keep them while their ages count. A webview may import this
 // file.
 
 /** A cell that shows how much time has passed: `5m`, or `3 (5m ago)`. */

@@ -31,7 +31,7 @@ import { type RenderOptions, renderJson, renderYaml } from './renderValue';
 import { decodeContent, isPacked, isTooLargeToUnpack } from './unpackValue';
 import type { Replacement, TextQuery, ValueQuery } from './valueQuery';
 
-// * Runs the functions of the parent folder that parse texts of any length outside of the caller's thread. YAML takes up
+// Runs the functions of the parent folder that parse texts of any length outside of the caller's thread. YAML takes up
 // to 7 ms per thousand characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
 
 /**

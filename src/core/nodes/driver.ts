@@ -16,7 +16,7 @@ import {
   stepsOn,
 } from './nodeProfile';
 
-// * A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with GNU's tools. A step can
+// A driver writes the commands of one distribution. They run as root in sh, bash and zsh, with GNU's tools. A step can
 // be repeated after it was interrupted, and it deletes only files that it has created itself.
 //
 // `distributions.ts` chains the commands, and defines `$run`, `$work`, `$data`, `fail`, `within`, `pause` and the
@@ -68,7 +68,7 @@ export function requireTrusted(program: string): string {
   return check(`is_trusted ${program}`, `${program} is missing, or a user other than root can replace it.`);
 }
 
-// * Functions of the shell that keep other users from steering root. Root neither runs a program of theirs, nor works by
+// Functions of the shell that keep other users from steering root. Root neither runs a program of theirs, nor works by
 // path in a folder of theirs, where a link can appear at any moment.
 
 /**

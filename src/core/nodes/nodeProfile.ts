@@ -184,7 +184,7 @@ export function peerPortOf(url: string | undefined): number {
   return Number(/:(\d{1,5})\/?$/.exec(url ?? '')?.[1] ?? 2380);
 }
 
-// * Steps on a node are data. A driver turns each into commands, which are the same whether they are printed or carried
+// Steps on a node are data. A driver turns each into commands, which are the same whether they are printed or carried
 // out.
 
 export type CertificateRole = 'server' | 'peer' | 'client' | 'healthcheck' | 'apiServer';

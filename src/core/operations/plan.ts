@@ -19,7 +19,7 @@ import {
 } from '../health/memberState';
 import { isSendingSnapshot } from './internal/runningSnapshots';
 
-// * A plan is data: steps with what each of them changes, made from facts by a pure function. `runPlan` carries it out,
+// A plan is data: steps with what each of them changes, made from facts by a pure function. `runPlan` carries it out,
 // after checking before each step that the cluster is still as the plan expects.
 
 /** One change to the cluster. `member` is the id of the member that it concerns. */

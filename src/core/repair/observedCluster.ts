@@ -38,7 +38,7 @@ import {
 import { findEarlierRepair, parseJournal, type RepairJournal } from './internal/repairJournal';
 import { type Doubt, type EarlierRepair, type RepairRefusal, refuse } from './repairPlan';
 
-// * A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be
+// A cluster as a repair sees it at one moment. It is plain data, so that the effect of an action on it can be
 // predicted.
 
 export interface ObservedCluster {
@@ -477,7 +477,7 @@ function findCertificateProblem(machines: readonly Machine[], now: number): Repa
   return isAuthorityRight ? undefined : refuse('authority', ...listHostsOfMachines(targets));
 }
 
-// * Whether a machine that is declared gone can still be running. The survivors can be the ones that are cut off, so this
+// Whether a machine that is declared gone can still be running. The survivors can be the ones that are cut off, so this
 // machine asks too.
 
 /** Only a timeout or "no route to host" is `silent`. A machine that refuses a connection or a user `answers`. */

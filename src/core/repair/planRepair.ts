@@ -28,7 +28,7 @@ import {
   refuse,
 } from './repairPlan';
 
-// * Decides the next safe action for an observed cluster, and predicts its effect. A plan is these two in a loop. Nothing
+// Decides the next safe action for an observed cluster, and predicts its effect. A plan is these two in a loop. Nothing
 // here changes a node.
 
 /** What only a person can decide. Words name members as `findNamed` reads them; one that names none is ignored. */

@@ -4,7 +4,7 @@ import { writeCommands } from '../nodes/distributions';
 import { nodeFolder } from '../nodes/driver';
 import type { NodeSetup, NodeStep, Peer } from '../nodes/nodeProfile';
 
-// * The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo
+// The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo
 // it.
 
 export const repairKinds = ['replace', 'remove', 'survivors', 'restore', 'certificates', 'space'] as const;

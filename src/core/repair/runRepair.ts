@@ -313,7 +313,7 @@ export async function closeJournal(shell: NodeShell): Promise<boolean> {
   return (await shell.run(`[ ! -e ${journalFile} ] || { ${rename}; }`)).isSuccess;
 }
 
-// * The loop of a repair: observe, take the next safe action, observe again, until the cluster is healthy or a person
+// The loop of a repair: observe, take the next safe action, observe again, until the cluster is healthy or a person
 // must decide.
 
 /** What the loop needs from its surroundings. `Seen` is an observation with whatever `carryOut` requires. */

@@ -8,7 +8,7 @@ import { hasCode } from '../base/errors';
 import { fullPath } from '../base/regularFile';
 import { type FileFormat, formatOf, readFormat } from './unpacking';
 
-// * A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which
+// A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which
 // belong together.
 
 /**

@@ -67,7 +67,7 @@ export function isOlderRelease(release: string, other: string): boolean {
   return release.localeCompare(other, 'en', { numeric: true }) < 0;
 }
 
-// * The layout of a bbolt file, from the two meta pages at its start (etcd-io/bbolt, internal/common/meta.go and db.go).
+// The layout of a bbolt file, from the two meta pages at its start (etcd-io/bbolt, internal/common/meta.go and db.go).
 // Each contains magic, version, page size, flags, root bucket, freelist page, high-water page, transaction ID and a
 // checksum over these. The valid meta page with the higher transaction ID is the current one.
 

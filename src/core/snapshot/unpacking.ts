@@ -61,7 +61,7 @@ export class ByteStream {
   }
 }
 
-// * Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many
+// Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many
 // ways.
 
 /** `increments` is an incremental backup of etcd-backup-restore, `log` a file of a write-ahead log. */

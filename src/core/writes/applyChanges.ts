@@ -326,7 +326,7 @@ function groupedBatches<T>(
   return batches;
 }
 
-// * Controllers keep writing an object while a person reads a question about it. These rules decide which of their writes
+// Controllers keep writing an object while a person reads a question about it. These rules decide which of their writes
 // leave the answer valid, so that the write is repeated on the newest state instead of failing.
 
 /**
@@ -469,7 +469,7 @@ export async function settleChanges(
   });
 }
 
-// * Proves with the history of a cluster that it is the one that a state was read from. A cluster that the same script
+// Proves with the history of a cluster that it is the one that a state was read from. A cluster that the same script
 // has set up again can have the same revisions, so a key that does not exist there says nothing.
 
 /** What a key was at a revision. */

@@ -22,7 +22,7 @@ export interface MoveRequest {
   readonly isCopy: boolean;
 }
 
-// * Says which changes of many keys were interrupted: a note exists while they are written, and stays if the process is
+// Says which changes of many keys were interrupted: a note exists while they are written, and stays if the process is
 // killed. It contains keys and revisions, never values.
 
 type KeyState = Pick<KeyValue, 'key' | 'modRevision'>;

@@ -10,7 +10,7 @@ import { type WalkValuesOptions, walkValues } from '../keyspace/walkKeys';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 
-// * Changes of many keys as data: what each of them is now, and what it is to become. A plan can be shown before it is
+// Changes of many keys as data: what each of them is now, and what it is to become. A plan can be shown before it is
 // carried out, and its reverse undoes it.
 
 /** What a key is to become. */
@@ -157,7 +157,7 @@ export async function* readPages(
   }
 }
 
-// * Kubernetes expects that each object of a resource has a revision of its own. A controller whose watch was interrupted
+// Kubernetes expects that each object of a resource has a revision of its own. A controller whose watch was interrupted
 // continues after the revision of the last event that it has received, so of several objects with that revision it
 // never sees the others: a ReplicaSet without Pods, until kube-controller-manager restarts (k8s.io/client-go,
 // tools/cache/reflector.go; k8s.io/apiserver, pkg/storage/cacher). An API server interrupts watches whenever many

@@ -1,10 +1,10 @@
 import { presentItems } from '../../core/base/collections';
 import { visible } from '../../core/base/safeText';
 import type { Button } from '../buttons';
-import { levelSymbols } from '../levels';
 import { escapedHtml } from '../messageText';
 import type { AnyReport, Prose, ReportFinding, ReportSection, ReportTable } from '../reportView';
 import { verdictsOf } from '../reportView';
+import { levelSymbols } from '../verdictLevels';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
 /** For paper too: dark text on white, and no finding or row that continues on the next page. */

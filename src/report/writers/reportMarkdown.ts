@@ -1,7 +1,6 @@
 import { presentItems } from '../../core/base/collections';
 import { buildTable } from '../buildTable';
 import type { Button } from '../buttons';
-import { levelSymbols } from '../levels';
 import { textLanguage } from '../messageText';
 import { quantityText } from '../quantityText';
 import {
@@ -18,6 +17,7 @@ import {
   type ReportTreemap,
   verdictsOf,
 } from '../reportView';
+import { levelSymbols } from '../verdictLevels';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
 import { padToWidth, terminalWidth } from './terminalWidth';
 

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import type { Button } from '../buttons';
-import { levelSymbols } from '../levels';
 import { firstNames } from '../messageText';
 import {
   type AnyReport,
@@ -14,6 +13,7 @@ import {
   verdictsOf,
 } from '../reportView';
 import type { Level } from '../verdict';
+import { levelSymbols } from '../verdictLevels';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 import { terminalCommand, terminalName } from './terminalCommands';
 import { padToWidth, terminalWidth } from './terminalWidth';

@@ -14,7 +14,7 @@ import { pipeName } from '../../core/base/locations';
 import { readFormat } from '../../core/snapshot/unpacking';
 import { closeFile, openSnapshotFile, withPath } from '../files/openFile';
 import { temporaryParent } from '../files/temporaryFolder';
-import type { ProgramTools } from '../tunnels/programs';
+import type { ProgramTools } from '../tunnels/tunnelPrograms';
 import { runDrill } from './restoreDrill';
 import { fetchFile, listFiles, readStoredFile } from './storedFiles';
 

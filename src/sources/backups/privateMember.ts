@@ -18,7 +18,7 @@ import { findProgram, foldersOnPath } from '../../core/base/thisMachine';
 import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
 import { databaseSize, isOlderRelease } from '../../core/snapshot/snapshotDescription';
 import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot/unpacking';
-import { maxSocketPath } from '../tunnels/programs';
+import { maxSocketPath } from '../tunnels/tunnelPrograms';
 
 const run = promisify(execFile);
 

@@ -15,7 +15,7 @@ import { pagesBelow } from '../../core/writes/changePlan';
 import { keysText, millisecondsText, numberText } from '../../report/messageText';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { openClusterSource } from '../openCluster';
-import { guardProgram } from '../tunnels/programs';
+import { guardProgram } from '../tunnels/tunnelPrograms';
 import {
   type EtcdPrograms,
   findEtcdPrograms,

@@ -27,8 +27,8 @@ import {
 import { ByteStream, limited, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
-import type { ProgramTools } from '../tunnels/programs';
 import { openRootShell } from '../tunnels/rootShell';
+import type { ProgramTools } from '../tunnels/tunnelPrograms';
 
 /** Enough for `DATE/etc/kubernetes/pki/ca.key`. */
 const maxDepth = 5;

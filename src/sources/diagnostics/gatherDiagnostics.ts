@@ -4,7 +4,7 @@ import { throwUnless } from '../../core/base/errors';
 import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
 import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 import type { Scope } from '../tunnels/kubectl';
-import type { ProgramTools } from '../tunnels/programs';
+import type { ProgramTools } from '../tunnels/tunnelPrograms';
 import { askMembers, type Login, type MemberRoute } from './askMembers';
 import { type LocalOptions, pathDiagnostics, textFile } from './localDiagnostics';
 import { nodeDiagnostics } from './nodeDiagnostics';

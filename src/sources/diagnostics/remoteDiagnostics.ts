@@ -6,7 +6,7 @@ import { probePort } from '../../core/diagnosis/liveAnswer';
 import { settleAsFact } from '../../core/health/healthFacts';
 import { maxLogLines } from '../nodes/probeScript';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
-import { onlyOf, type ProgramTools } from '../tunnels/programs';
+import { onlyOf, type ProgramTools } from '../tunnels/tunnelPrograms';
 
 export type Fetched = { readonly name: string; readonly text: string } | DiagnosticFile;
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
 import type { MachineAnswer } from '../../core/repair/observedCluster';
-import type { ProgramTools } from '../tunnels/programs';
 import { runOnHost, sshSilence } from '../tunnels/ssh';
+import type { ProgramTools } from '../tunnels/tunnelPrograms';
 
 /** These failures of ssh come from a machine that is on. */
 const answers = ['signIn', 'cannotAsk', 'declined', 'hostKeyChanged', 'hostKeyUnknown'];

@@ -15,7 +15,7 @@ import { openClusterSource } from '../openCluster';
 import { openFileSource } from '../openFileSource';
 import { findProtection } from '../settings/protection';
 import { fetchLog } from '../tunnels/fetchLog';
-import type { ProgramTools } from '../tunnels/programs';
+import type { ProgramTools } from '../tunnels/tunnelPrograms';
 import { askPort, askSsh } from './askMachine';
 import { openShell } from './openShell';
 

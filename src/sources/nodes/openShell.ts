@@ -4,8 +4,8 @@ import { throwIfAborted } from '../../core/base/errors';
 import { singleQuoted } from '../../core/base/safeText';
 import { lockFile, lockSeconds, type NodeShell, nodeFolder, type ScriptResult } from '../../core/nodes/driver';
 import type { HostShell } from '../tunnels/hostShell';
-import { programError } from '../tunnels/programs';
 import { openRootShell, rootError } from '../tunnels/rootShell';
+import { programError } from '../tunnels/tunnelPrograms';
 import type { ProbeOptions } from './runProbe';
 
 export interface ShellOptions extends Pick<ProbeOptions, 'programs' | 'signal'> {

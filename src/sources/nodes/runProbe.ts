@@ -5,9 +5,9 @@ import { randomBytes } from 'node:crypto';
 import { EtcdscopeError } from '../../core/base/errors';
 import { singleQuoted } from '../../core/base/safeText';
 import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
-import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools, programError } from '../tunnels/programs';
 import { openRootShell } from '../tunnels/rootShell';
 import { runOnHost } from '../tunnels/ssh';
+import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools, programError } from '../tunnels/tunnelPrograms';
 import { type ProbeDepth, probeScripts } from './probeScript';
 
 export interface ProbeOptions {

@@ -10,7 +10,7 @@ import type { PodReason } from '../../report/errors/texts/certificatePodTexts';
 import { connectionsOfCluster } from '../settings/protection';
 import { chooseNode, containerName, type FileField, fileFields, mountPath, podManifest } from './certificatePodPlan';
 import { advertisedUrlOf, getObjects, invocation, listPods } from './kubectl';
-import { checkedName, type ProgramTools, programError, readJson, readOutput, textOrEmpty } from './programs';
+import { checkedName, type ProgramTools, programError, readJson, readOutput, textOrEmpty } from './tunnelPrograms';
 
 /** The person who decides whether a Pod is created. A front end for agents has none. */
 export interface PodApprover {

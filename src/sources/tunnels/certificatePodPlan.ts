@@ -8,7 +8,7 @@ import { distributions } from '../../core/nodes/distributions';
 import type { ClientFiles } from '../../core/nodes/nodeProfile';
 import { type PodPlan, podLifetimeSeconds } from '../../report/certificatePodQuestion';
 import { nameGrammar } from './kubectl';
-import { textOrEmpty } from './programs';
+import { textOrEmpty } from './tunnelPrograms';
 
 export const fileFields = ['caFile', 'certificateFile', 'keyFile'] as const;
 export type FileField = (typeof fileFields)[number];

@@ -3,8 +3,8 @@
 import { replacePrivateFile } from '../../core/base/ownFiles';
 import { shellWord } from '../../core/base/safeText';
 import { collectFromDistributions } from '../../core/nodes/distributions';
-import { type ProgramTools, programError } from './programs';
 import { openRootShell, rootError } from './rootShell';
+import { type ProgramTools, programError } from './tunnelPrograms';
 
 /**
  * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For

@@ -4,9 +4,9 @@ import { type ConnectionConfiguration, sshHosts, toSshField } from '../../report
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';
-import { checkedName, onlyOf, type ProgramTools, programError } from './programs';
 import { onFirstHost } from './severalHosts';
 import { sshHostGrammar } from './ssh';
+import { checkedName, onlyOf, type ProgramTools, programError } from './tunnelPrograms';
 
 export interface FindOptions {
   readonly signal?: AbortSignal;

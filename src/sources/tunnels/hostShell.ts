@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
+import { shellCall } from './ssh';
 import {
   type Destination,
   type Invocation,
@@ -8,8 +9,7 @@ import {
   type ProgramTools,
   programError,
   superviseProgram,
-} from './programs';
-import { shellCall } from './ssh';
+} from './tunnelPrograms';
 
 /** What a shell has printed up to a line with its mark. */
 export interface ShellReply {

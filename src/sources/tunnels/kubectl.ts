@@ -12,7 +12,7 @@ import {
   readOutput,
   superviseProgram,
   textOrEmpty,
-} from './programs';
+} from './tunnelPrograms';
 import type { Forwarder } from './tunnels';
 
 /**

@@ -6,9 +6,9 @@ import { allDistributions } from '../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { mayExist } from '../nodes/probeScript';
 import { type ProbeOutput, runProbe } from '../nodes/runProbe';
-import { type ProgramTools, programError } from './programs';
 import { openRootShell, rootError } from './rootShell';
 import { runOnHost } from './ssh';
+import { type ProgramTools, programError } from './tunnelPrograms';
 
 /** The fields of a connection that say how its cluster is reached. */
 export type Reach = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl' | 'tls' | 'username'>;

@@ -9,9 +9,9 @@ import type { OpenedCluster } from '../openedConnection';
 import { type PodApprover, readThroughPod } from './certificatePod';
 import { kubectlForwarder, readReferences } from './kubectl';
 import { type Reach, readOnHost } from './nodeFinder';
-import { checkedName, type Invocation, type ProgramTools, programError, readJson, textOrEmpty } from './programs';
 import { onFirstHost, SeveralHosts } from './severalHosts';
 import { memberHostGrammar, sshForwarder } from './ssh';
+import { checkedName, type Invocation, type ProgramTools, programError, readJson, textOrEmpty } from './tunnelPrograms';
 import { Tunnels } from './tunnels';
 
 /** What a program has read for a connection. The certificates and the key are in PEM format. */

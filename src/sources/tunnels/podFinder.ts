@@ -4,7 +4,7 @@ import { fieldAt, type JsonValue, listAt, objectAt } from '../../core/kubernetes
 import { findClientFiles } from './certificatePodPlan';
 import { advertisedUrlOf, getObjects, nameGrammar } from './kubectl';
 import type { FoundEtcd, Reach } from './nodeFinder';
-import { type ProgramTools, textOrEmpty } from './programs';
+import { type ProgramTools, textOrEmpty } from './tunnelPrograms';
 
 export interface FoundPods extends FoundEtcd {
   /** The name of the StatefulSet. */

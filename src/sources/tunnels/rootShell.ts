@@ -10,8 +10,8 @@ import { singleQuoted } from '../../core/base/safeText';
 import type { SudoRefusal, TunnelReason } from '../../report/errors/texts/tunnelTexts';
 import { oneQuestion } from './askpass';
 import { HostShell } from './hostShell';
-import type { ProgramTools } from './programs';
 import type { SudoPasswords } from './sudoPasswords';
+import type { ProgramTools } from './tunnelPrograms';
 
 export interface RootOptions {
   readonly programs: ProgramTools;

@@ -16,7 +16,7 @@ import {
   programError,
   readOutput,
   superviseProgram,
-} from './programs';
+} from './tunnelPrograms';
 import type { Forwarder } from './tunnels';
 
 /** `[user@]host[:port]`, with an IPv6 address in brackets. */

@@ -6,7 +6,7 @@
 import { getOrCreate } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { Endpoint, LocalAddress, Route, Transport } from '../../core/etcd/endpoint';
-import { type Destination, maxStartMilliseconds, programError } from './programs';
+import { type Destination, maxStartMilliseconds, programError } from './tunnelPrograms';
 
 export interface ForwardListener {
   onReady(address: LocalAddress): void;

@@ -15,7 +15,7 @@ import { settings } from '../../manifest/ids';
 import { type ConnectionConfiguration, sshHosts, wayText } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';
-import { findAuditLog } from '../shared/connections/auditLogs';
+import { findAuditLog } from '../shared/connections/auditLogSettings';
 import { connectedSource } from '../shared/connections/connectedSource';
 import {
   setStatusBarMessage,

@@ -10,8 +10,8 @@ import { atRevision, keysText, numberText, shortened } from '../../report/messag
 import { withoutLinks } from '../shared/dialogs/inertText';
 import { appearanceOfDirectory, appearanceOfKey, appearanceOfResource } from '../shared/targets/keyAppearance';
 import { uriFromKey } from '../shared/targets/keyUri';
+import { describeProblems } from './describeProblems';
 import { keyDescription } from './live/ageRows';
-import { describeProblems } from './problemTexts';
 import { directoryUri, keyDecorationUri } from './rowDecorations';
 import { listTraitTokens, type RowTraits } from './rowTraits';
 import { exists, type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';

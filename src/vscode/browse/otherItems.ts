@@ -8,7 +8,7 @@ import { errorSentence, errorSummary, failureSentence } from '../../report/error
 import { nameText, numberText, shortened } from '../../report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { connectionItem } from './connectionItem';
-import { describeProblems } from './problemTexts';
+import { describeProblems } from './describeProblems';
 import { directoryUri } from './rowDecorations';
 import {
   type ActionNode,

@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../core/base/disposable';
 import { durationText, keysText } from '../../report/messageText';
-import { problemTexts } from './problemTexts';
+import { problemTexts } from './describeProblems';
 import { exists, type GroupNode, type KeyNode, nodeId, type PrefixNode, type Problems, type RowMark } from './treeNode';
 
 /** Scheme of the URIs that decorate rows. */

@@ -11,9 +11,9 @@ import { shortened } from '../../report/messageText';
 import { listContexts, listEtcdPods, nameGrammar } from '../../sources/tunnels/kubectl';
 import { type FoundEtcd, findOnHost, type Reach } from '../../sources/tunnels/nodeFinder';
 import { type FoundPods, findInNamespace } from '../../sources/tunnels/podFinder';
-import type { ProgramTools } from '../../sources/tunnels/programs';
 import { onFirstHost, splitHosts } from '../../sources/tunnels/severalHosts';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
+import type { ProgramTools } from '../../sources/tunnels/tunnelPrograms';
 import {
   createQuickPick,
   showErrorMessage,

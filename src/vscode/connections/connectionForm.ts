@@ -5,7 +5,7 @@ import { presentItems } from '../../core/base/collections';
 import type { EncryptionPolicy } from '../../core/encryption/auditReport';
 import { placeOf } from '../../report/connectionConfiguration';
 import { usesTls } from '../../sources/settings/endpointInput';
-import type { ProgramTools } from '../../sources/tunnels/programs';
+import type { ProgramTools } from '../../sources/tunnels/tunnelPrograms';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import { askResources } from '../shared/atRest/askResources';
 import type { Connection } from '../shared/connections/connection';

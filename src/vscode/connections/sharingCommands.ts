@@ -12,7 +12,7 @@ import { showInformationMessage, showInputBox, showQuickPick, showWarningMessage
 import { showFileDialog } from '../shared/dialogs/fileDialog';
 import { saveText } from '../shared/dialogs/saveText';
 import { showPreview } from '../shared/dialogs/showPreview';
-import { confirmed } from '../shared/writes/clusterChanges';
+import { confirmed } from '../shared/writes/confirmChange';
 import { chosenConnection } from './connectionCommands';
 import type { ConnectionFeatureServices } from './connectionServices';
 import { importQuestion } from './importQuestion';

@@ -1,4 +1,4 @@
 /** What `register.ts` loads on first use. */
 
-export { Dashboards } from './dashboard/dashboards';
+export { Dashboards } from './dashboard/openDashboards';
 export { Overviews } from './overviews';

@@ -32,8 +32,8 @@ import { createWindowHost, withWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { KeyFollower } from '../shared/targets/followKey';
 import { isKeyTarget, type KeyTarget } from '../shared/targets/keyTarget';
-import { loadDescribeChange } from '../shared/values/messageTypes';
-import { requireGeneration } from '../shared/writes/clusterChanges';
+import { loadDescribeChange } from '../shared/values/messageTypeSettings';
+import { requireGeneration } from '../shared/writes/confirmChange';
 import { compareWrite, openRevision } from './historyCommands';
 
 type Listing = Pick<HistoryInput, 'all' | 'limit'>;

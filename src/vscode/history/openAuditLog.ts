@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { shortened } from '../../report/messageText';
 import { openAuditLog as auditLogIn } from '../../sources/diagnostics';
-import { setAuditLogs } from '../shared/connections/auditLogs';
+import { setAuditLogs } from '../shared/connections/auditLogSettings';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { checkOnThisMachine, showFileDialog } from '../shared/dialogs/fileDialog';

@@ -5,7 +5,7 @@ import { quoted } from '../../report/keyInput';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { askAndDelete } from '../shared/writes/askAndDelete';
-import { clusterToChange } from '../shared/writes/clusterChanges';
+import { clusterToChange } from '../shared/writes/confirmChange';
 import { untilUnchanged } from '../shared/writes/keyChanges';
 import { keyToChange, requireSameKey } from './givenKey';
 

@@ -9,7 +9,7 @@ import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
-import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
 
 /**
  * Deletes all keys with the prefix of a row, or with one that the user enters, after showing how many and which ones.

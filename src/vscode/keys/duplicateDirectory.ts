@@ -11,8 +11,8 @@ import { createReplacer, planReplacements, reviewedCopies } from '../shared/repl
 import type { TextChange } from '../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../shared/replacements/reviewReplacements';
 import type { Services } from '../shared/services';
-import { loadMessageTypes } from '../shared/values/messageTypes';
-import { requireGeneration } from '../shared/writes/clusterChanges';
+import { loadMessageTypes } from '../shared/values/messageTypeSettings';
+import { requireGeneration } from '../shared/writes/confirmChange';
 import { parsePairs, suggestedPair } from './replacementPairs';
 
 /**

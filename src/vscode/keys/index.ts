@@ -1,7 +1,8 @@
 /** What `register.ts` loads on first use. */
 export { copyToConnection } from './copyToConnection';
 export { deleteKey } from './deleteKey';
-export { deleteKeys } from './deleteKeys';
+// Each export has the name of its command.
+export { deleteManyKeys as deleteKeys } from './deleteManyKeys';
 export { deletePrefix } from './deletePrefix';
 export { importKeys } from './importKeys';
 export { reportInterruptedChanges } from './interruptedChanges';

@@ -21,7 +21,7 @@ import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { isPrefixTarget } from '../shared/targets/keyTarget';
 import { rangeOfRow } from '../shared/targets/selectedRows';
-import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/writes/confirmChange';
 import { isAllSaved } from '../shared/writes/unsavedKey';
 import { duplicateDirectory } from './duplicateDirectory';
 import { followKeys } from './followEditors';

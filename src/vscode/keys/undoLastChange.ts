@@ -19,7 +19,7 @@ import { showInformationMessage, showWarningMessage, withCancellableProgress } f
 import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
-import { askToApply, type ConfirmedChange, requireGeneration } from '../shared/writes/clusterChanges';
+import { askToApply, type ConfirmedChange, requireGeneration } from '../shared/writes/confirmChange';
 import { confirmHazards } from '../shared/writes/confirmHazards';
 import type { RecentWrite, RecentWrites } from '../shared/writes/recentWrites';
 import { untilSettled } from '../shared/writes/settleWrites';

@@ -24,7 +24,7 @@ import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { confirmedFiles } from '../shared/values/confirmedFiles';
-import { clusterToChange, confirmAndApply, confirmed, requireSameCluster } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply, confirmed, requireSameCluster } from '../shared/writes/confirmChange';
 import { confirmHazards } from '../shared/writes/confirmHazards';
 import { confirmObjection } from '../shared/writes/confirmObjection';
 import { existingKey, givenKey } from './givenKey';

@@ -13,8 +13,8 @@ import { andMore } from '../../report/messageText';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import { showPreview } from '../shared/dialogs/showPreview';
 import type { Services } from '../shared/services';
-import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypes';
-import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
+import { loadDescribeChange, loadMessageTypes } from '../shared/values/messageTypeSettings';
+import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
 
 /** The maximum number of changes that the preview lists. */
 const maxListed = 5000;

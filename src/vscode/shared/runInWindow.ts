@@ -7,7 +7,7 @@ import type { AtRest } from '../../capabilities/encryption/shared/atRestValues';
 import { type Host, type Opened, runCapability } from '../../capabilities/runCapability';
 import type { Button } from '../../report/buttons';
 import { shortened } from '../../report/messageText';
-import { findAuditLog } from './connections/auditLogs';
+import { findAuditLog } from './connections/auditLogSettings';
 import { connectedSource } from './connections/connectedSource';
 import { showInputBox, withCancellableProgress } from './dialogs/dialogs';
 import type { Services } from './services';

@@ -5,4 +5,4 @@ export { openAs } from './opening/openAs';
 export { openAsFolder } from './opening/openAsFolder';
 export { editDecryptedValue } from './saving/backupNotice';
 export { editEntry } from './secrets/editEntry';
-export { SecretPanels } from './secrets/secretPanels';
+export { SecretPanels } from './secrets/openSecretPanels';

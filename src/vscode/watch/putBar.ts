@@ -19,7 +19,7 @@ import { errorSummary } from '../../report/errors/errorSentences';
 import { keyFromInput } from '../../report/keyInput';
 import { numberText } from '../../report/messageText';
 import type { Services } from '../shared/services';
-import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply, requireSameCluster } from '../shared/writes/confirmChange';
 import { confirmObjection } from '../shared/writes/confirmObjection';
 import type { RecentWrite } from '../shared/writes/recentWrites';
 import { editableText, type Obstacle } from './editableText';

@@ -17,8 +17,8 @@ import { Panel } from '../shared/panels/panel';
 import type { Services } from '../shared/services';
 import { watchEvents } from '../shared/settings';
 import { rangeOfRow } from '../shared/targets/selectedRows';
-import { loadDescribeChange } from '../shared/values/messageTypes';
-import { actOnKey, besideWatch, type EventAction } from './actOnKey';
+import { loadDescribeChange } from '../shared/values/messageTypeSettings';
+import { actOnEvent, besideWatch, type EventAction } from './actOnEvent';
 import { askStart } from './askStart';
 import { EarlierTimes } from './earlierTimes';
 import { noFilter } from './entryRing';
@@ -424,7 +424,7 @@ export class WatchPanel implements Disposable {
       return;
     }
     const event = entry?.kind === 'event' ? { ...entry, before: this.model.valueBefore(entry) } : undefined;
-    const work = actOnKey(this.services, { connectionId: this.scope.connectionId, key }, event, action);
+    const work = actOnEvent(this.services, { connectionId: this.scope.connectionId, key }, event, action);
     // VS Code does not always return the focus to a webview after a dialog.
     this.attempt(action, action === 'delete' ? work.then(() => this.panel.reveal()) : work);
   }

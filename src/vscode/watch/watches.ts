@@ -6,7 +6,7 @@ import { numberText } from '../../report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { keyRowsOf } from '../shared/targets/selectedRows';
-import type { EventAction } from './actOnKey';
+import type { EventAction } from './actOnEvent';
 import { askReadableScope, askScope } from './askScope';
 import { watchOf } from './savedWatch';
 import { WatchPanel } from './watchPanel';

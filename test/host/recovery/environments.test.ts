@@ -11,7 +11,7 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { commands } from '../../../src/manifest/commands';
 import { settings } from '../../../src/manifest/ids';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
-import { setMessageType } from '../../../src/vscode/shared/values/messageTypes';
+import { setMessageType } from '../../../src/vscode/shared/values/messageTypeSettings';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
-import { writtenText } from '../../../src/capabilities/recovery/restore/keysRestoration';
+import { writtenText } from '../../../src/capabilities/recovery/restore/bulkRestoration';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { Emitter } from '../../../src/core/base/disposable';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';

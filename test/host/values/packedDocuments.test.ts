@@ -8,7 +8,7 @@ import { packWithPackage } from '../../../src/core/kubernetes/internal/layers/zs
 import { unpackValue } from '../../../src/core/kubernetes/unpackValue';
 import { commands } from '../../../src/manifest/commands';
 import { settings, views } from '../../../src/manifest/ids';
-import { setMessageType } from '../../../src/vscode/shared/values/messageTypes';
+import { setMessageType } from '../../../src/vscode/shared/values/messageTypeSettings';
 import { presumeForm } from '../../../src/vscode/values/saving/createSaver';
 import { DocumentSaver } from '../../../src/vscode/values/saving/documentSaver';
 import { eventually } from '../../support/eventually';

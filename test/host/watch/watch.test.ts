@@ -5,7 +5,7 @@ import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commands } from '../../../src/manifest/commands';
 import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { heldValues } from '../../../src/vscode/shared/values/heldValues';
-import { compareEvent } from '../../../src/vscode/watch/actOnKey';
+import { compareEvent } from '../../../src/vscode/watch/actOnEvent';
 import { type EventEntry, entryOfEvent } from '../../../src/vscode/watch/listEntry';
 import { watchersOf } from '../../support/etcd/watchers';
 import { eventually } from '../../support/eventually';

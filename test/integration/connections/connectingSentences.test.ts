@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
 import type { TlsOptions } from '../../../src/core/etcd/clusterTypes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { errorTexts } from '../../../src/report/errors/allErrorTexts';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
-import { errorTexts } from '../../../src/report/errors/errorTexts';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import { type StartEtcdOptions, startEtcd, type TestCertificates } from '../../support/etcd';
 

@@ -9,7 +9,7 @@ import { openClusterSource } from '../../../src/sources/openCluster';
 import { connectionThroughKubectl } from '../../../src/sources/tunnels/foundConnection';
 import { listContexts, listEtcdPods } from '../../../src/sources/tunnels/kubectl';
 import { type FoundPods, findInNamespace } from '../../../src/sources/tunnels/podFinder';
-import type { ProgramTools } from '../../../src/sources/tunnels/programs';
+import type { ProgramTools } from '../../../src/sources/tunnels/tunnelPrograms';
 import { type Environment, runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually, retryWhile } from '../../support/eventually';

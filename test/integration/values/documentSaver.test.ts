@@ -7,7 +7,7 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { isEditError } from '../../../src/core/kubernetes/editError';
-import { encodeEdit } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { encodeEdit, encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { type JsonValue, listAt, objectAt } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
@@ -502,7 +502,7 @@ describe('saving a document', function () {
       const text = await open(deployment);
       const { uid } = await metadataOf(deployment);
       const anew = renderYaml(decodeValue(bytes(deployment), storedValue(deployment))).replaceAll(String(uid), 'anew');
-      await store.put(bytes(deployment), kubernetes.encodeNew(bytes(deployment), anew, 'yaml', registryPrefixes));
+      await store.put(bytes(deployment), encodeNew(bytes(deployment), anew, 'yaml', registryPrefixes));
       answer = () => true;
       await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 4'));
       assert.equal(conflicts.length, 1);

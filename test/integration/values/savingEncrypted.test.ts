@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import type { Protection } from '../../../src/capabilities/encryption/shared/atRestValues';
-import { ConnectionVaults } from '../../../src/capabilities/encryption/shared/connectionVaults';
+import { ConnectionVaults } from '../../../src/capabilities/encryption/shared/vaultsByConnection';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { Emitter } from '../../../src/core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';

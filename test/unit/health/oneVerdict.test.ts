@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
 import { evaluateHealth } from '../../../src/core/health/checkHealth';
-import { levelOfStatus } from '../../../src/report/levels';
+import { levelOfStatus } from '../../../src/report/verdictLevels';
 import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '../../support/healthFacts';
 import { context } from './clusterFacts';
 

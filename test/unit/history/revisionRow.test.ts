@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { orderTimes } from '../../../src/capabilities/history/readTimes';
 import {
   isStatusRow,
   type RevisionRow,
@@ -7,6 +6,7 @@ import {
   rowWords,
   type SourcedRevision,
 } from '../../../src/capabilities/history/revisionRow';
+import { orderTimes } from '../../../src/capabilities/history/revisionRowTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { KeyRevision } from '../../../src/core/keyspace/liveHistory';
 

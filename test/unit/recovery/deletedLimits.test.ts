@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { deletedCapability } from '../../../src/capabilities/recovery/deleted/deletedCapability';
+import { deletedCapability } from '../../../src/capabilities/recovery/deleted/listDeletedCapability';
 import type { SearchedSource } from '../../../src/capabilities/recovery/deleted/locateDeleted';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { HeldStates } from '../../../src/core/keyspace/writeHistory';

@@ -6,9 +6,9 @@ import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/co
 import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
 import type { ReadableKeyspace, WritableKeys } from '../../../src/core/keyspace/readableKeyspace';
 import { unitedSpans } from '../../../src/core/keyspace/readableKeyspace';
+import { errorTexts } from '../../../src/report/errors/allErrorTexts';
 import { errorSentence } from '../../../src/report/errors/errorSentences';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
-import { errorTexts } from '../../../src/report/errors/errorTexts';
 import { plainSentence } from '../../../src/report/errors/plainSentence';
 import { withoutWindowAdvice } from '../../../src/report/errors/windowAdvice';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';

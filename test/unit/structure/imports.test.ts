@@ -119,8 +119,8 @@ const loadedOnFirstUse = {
 
 /** The only files outside `core/etcd` that get the writer of a source. All others get it from an `ApplyContext`. */
 const importersOfWriterKey = [
-  'src/cli/applyChange.ts',
-  'src/vscode/shared/writes/clusterChanges.ts',
+  'src/cli/applyInTerminal.ts',
+  'src/vscode/shared/writes/confirmChange.ts',
   // Saving a document is the one write that is not a change.
   'src/vscode/values/fileSystem/fileWriter.ts',
 ];
@@ -286,7 +286,7 @@ describe('the imports', () => {
     assert.deepEqual(found.sort(), [
       // It passes the function on, and gets a source back.
       'src/vscode/shared/connections/openClusterConnection.ts: openEtcd',
-      'src/vscode/shared/writes/clusterChanges.ts: ApplyContext',
+      'src/vscode/shared/writes/confirmChange.ts: ApplyContext',
     ]);
   });
 

@@ -12,9 +12,9 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { objectCommands } from '../../../core/kubernetes/registryObjects';
 import { patient } from '../../../report/etcdctlCommand';
 import { describeLastResort } from '../../../report/lastResort';
-import { levelOfStatus } from '../../../report/levels';
 import { firstNames, numberText, shortened } from '../../../report/messageText';
 import { rewriteCommands } from '../../../report/rewriteCommands';
+import { levelOfStatus } from '../../../report/verdictLevels';
 import { countText, type IsExpected, isEncrypted, resourceText } from './atRestState';
 import type { AtRestState, FindingAction, FindingView } from './auditView';
 

@@ -1,7 +1,7 @@
 import type { Disposable } from '../../../core/base/disposable';
 import type { Source } from '../../source';
 import type { AtRest } from './atRestValues';
-import { ConnectionVaults } from './connectionVaults';
+import { ConnectionVaults } from './vaultsByConnection';
 
 /**
  * Returns what decrypts and encrypts values with the `encryptionConfigurationFile` and the `kmsPlugins` of a

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckId, CheckOf } from '../../../core/health/checkHealth';
-import { levelRanks } from '../../../report/levels';
 import { nameCommand } from '../../../report/nameCommand';
 import type { ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
-import { checkTexts } from './texts/checkTexts';
+import { levelRanks } from '../../../report/verdictLevels';
+import { checkTexts } from './texts/allCheckTexts';
 
 /**
  * Returns a finding of the health check as the headline of a different report, if it is worse than that report's own.

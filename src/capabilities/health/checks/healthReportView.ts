@@ -7,7 +7,6 @@ import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { levelOfStatus } from '../../../report/levels';
 import { andMore, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice } from '../../../report/quorumText';
 import {
@@ -21,6 +20,7 @@ import {
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';
 import { dateTimeText } from '../../../report/timeText';
 import { unconfirmed, type Verdict } from '../../../report/verdict';
+import { levelOfStatus } from '../../../report/verdictLevels';
 import { healthHeadlines } from './healthHeadlines';
 import {
   type HealthOutcome,

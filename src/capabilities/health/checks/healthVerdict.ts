@@ -4,9 +4,9 @@ import type { HealthReport } from '../../../core/health/checkHealth';
 import type { CheckStatus } from '../../../core/health/checkResult';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { intermediaryTexts } from '../../../report/intermediaryText';
-import { levelSymbols } from '../../../report/levels';
 import { millisecondsText, nameText, numberText } from '../../../report/messageText';
 import { withoutPeriod } from '../../../report/sentences';
+import { levelSymbols } from '../../../report/verdictLevels';
 import type { OutdatedReason } from './healthOutcome';
 import type { CheckView } from './healthView';
 

@@ -14,14 +14,14 @@ import { sshHosts, wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { levelOfStatus, levelRanks } from '../../../report/levels';
 import { maxMembers } from '../../../report/membersView';
 import { ageText } from '../../../report/messageText';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import { withoutPeriod } from '../../../report/sentences';
+import { levelOfStatus, levelRanks } from '../../../report/verdictLevels';
 import { type HealthResult, storesKubernetes } from './healthOutcome';
+import { checkTexts } from './texts/allCheckTexts';
 import type { Advice, AdviceAction, Alert, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
-import { checkTexts } from './texts/checkTexts';
 import { limitText, quantityText } from './texts/measureText';
 
 /** What is needed to describe a result. */

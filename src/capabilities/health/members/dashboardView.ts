@@ -7,7 +7,6 @@ import { judgeMembers } from '../../../core/health/judgeMembers';
 import { errorOf, findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/memberState';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
-import { levelOfStatus } from '../../../report/levels';
 import {
   type DashboardView,
   type HistoryView,
@@ -20,10 +19,11 @@ import { nameCommand } from '../../../report/nameCommand';
 import { unusedHostAdvice } from '../../../report/quorumText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
+import { levelOfStatus } from '../../../report/verdictLevels';
 import { memberIdText } from '../../memberFacts';
 import { isSilence, silenceText } from '../../silenceText';
 import { metricsNotes } from './memberNotes';
-import { findKnown, type KnownMember, memberView, noFacts } from './memberView';
+import { findKnown, type KnownMember, memberView, noFacts } from './oneMemberView';
 import { quorumView } from './quorumView';
 import { tilesView } from './tilesView';
 import type { ViewContext } from './viewContext';

@@ -4,13 +4,13 @@ import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } fro
 import { readProblemOf } from '../../../core/health/judgeMembers';
 import { alarmOfError } from '../../../core/health/memberState';
 import { problemText } from '../../../report/errors/problemText';
-import { levelRanks } from '../../../report/levels';
 import { adviseOnDefragmenting } from '../../../report/memberStateText';
 import type { NoteView } from '../../../report/membersView';
 import { shortened } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import type { Level } from '../../../report/verdict';
+import { levelRanks } from '../../../report/verdictLevels';
 import { memberIdText, memberName } from '../../memberFacts';
 import type { ViewContext } from './viewContext';
 

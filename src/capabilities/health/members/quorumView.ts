@@ -19,7 +19,6 @@ import {
   unreachedPeers,
 } from '../../../core/health/memberState';
 import { proxyReadsText } from '../../../report/intermediaryText';
-import { levelOfStatus } from '../../../report/levels';
 import {
   adviseOnDefragmenting,
   describeCorruptAlarm,
@@ -31,9 +30,10 @@ import { nameText, numberText, numberTexts, textLanguage } from '../../../report
 import { nameCommand } from '../../../report/nameCommand';
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, ownNodesAdvice, quorumText } from '../../../report/quorumText';
+import { levelOfStatus } from '../../../report/verdictLevels';
 import { memberKey, memberName } from '../../memberFacts';
 import { certificateHeadline } from './certificateHeadline';
-import { findKnown, type KnownMember, reachOf, roleOf, roleText } from './memberView';
+import { findKnown, type KnownMember, reachOf, roleOf, roleText } from './oneMemberView';
 import { chooseLevel, type ViewContext } from './viewContext';
 
 /**

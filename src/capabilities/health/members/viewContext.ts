@@ -1,8 +1,8 @@
 import type { HealthThresholds, Limit } from '../../../core/health/checkResult';
 import { grade } from '../../../core/health/checkResult';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
-import { levelOfStatus } from '../../../report/levels';
 import type { Level } from '../../../report/verdict';
+import { levelOfStatus } from '../../../report/verdictLevels';
 
 /** What is needed to convert facts to text. */
 export interface ViewContext {

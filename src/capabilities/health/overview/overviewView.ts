@@ -9,12 +9,12 @@ import { conditionOf } from '../../../core/health/memberState';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';
-import { levelRanks } from '../../../report/levels';
 import { ageText, keysText, numberText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import type { ReportAction, ReportFinding, ReportLine, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import { levelRanks } from '../../../report/verdictLevels';
 import { isSilence, silenceText } from '../../silenceText';
 import { healthHeadlines } from '../checks/healthHeadlines';
 import {

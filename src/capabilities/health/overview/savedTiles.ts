@@ -3,11 +3,11 @@
 import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../core/health/checkResult';
 import type { KubernetesFacts } from '../../../core/health/healthFacts';
-import { levelRanks } from '../../../report/levels';
 import { ageText, durationText, numberTexts } from '../../../report/messageText';
 import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
+import { levelRanks } from '../../../report/verdictLevels';
 import { countText } from '../../encryption/audit/atRestState';
 import { concernVerdict } from '../checks/concernVerdict';
 import { type HealthOutcome, keysReadAt } from '../checks/healthOutcome';

@@ -7,7 +7,6 @@ import type { PlainButton } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
-import { levelRanks } from '../../../report/levels';
 import { nameText } from '../../../report/messageText';
 import { describeNodeStep } from '../../../report/nodeStepTexts';
 import {
@@ -23,6 +22,7 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
+import { levelRanks } from '../../../report/verdictLevels';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { obstacleFinding } from './obstacleTexts';
 

@@ -20,7 +20,7 @@ import {
 import { shownKey } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import { objectText } from '../../../report/whatChangedTexts';
-import { isInternal } from '../restore/keyRestorePlan';
+import { isInternal } from '../restore/classifyDifferences';
 import type { FoundDeletion } from './findDeleted';
 
 export interface LinkedDeletion extends FoundDeletion {

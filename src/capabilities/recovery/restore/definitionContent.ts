@@ -13,9 +13,9 @@ import { type Source, sourceAt } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { compareSources } from '../compare/compareSources';
 import { type ListedDifference, listDifferences } from '../compare/differenceList';
-import type { FormerState } from './keyRestoration';
-import { type ComparedKeys, limitedText, unlistedText } from './keysRestoration';
+import { type ComparedKeys, limitedText, unlistedText } from './bulkRestoration';
 import { sidesOf } from './restoreSource';
+import type { FormerState } from './singleRestoration';
 
 /** Custom resources own Deployments, which own ReplicaSets, which own Pods. */
 const maxOwnerLevels = 8;

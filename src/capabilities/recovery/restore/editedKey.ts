@@ -27,8 +27,8 @@ import { readHistory } from '../../history/historyCapability';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';
 import { keyWrite } from '../../keys/shared/putCapability';
 import type { Source } from '../../source';
-import type { FormerState } from './keyRestoration';
 import { corruptionLines, isFromOtherCluster, sidesOf } from './restoreSource';
+import type { FormerState } from './singleRestoration';
 
 const maxOffered = 5;
 const maxCompared = 200;

@@ -26,13 +26,13 @@ import { type ListedDifference, maxListed } from '../compare/differenceList';
 import { deletionGroups, readLinks } from '../deleted/deletionGroups';
 import { type FoundDeletion, findDeleted } from '../deleted/findDeleted';
 import { revisionBeforeDeletions } from '../deleted/revisionBeforeDeletions';
+import { bulkRestoration, type KeysRestoration, limitedText, unlistedText } from './bulkRestoration';
 import { checkAfterRestoring } from './checkKept';
 import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
-import { keyRestoration, readFormerState } from './keyRestoration';
-import { type KeysRestoration, keysRestoration, limitedText, unlistedText } from './keysRestoration';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
+import { readFormerState, singleRestoration } from './singleRestoration';
 
 const input = inputOf({
   key: required(
@@ -157,7 +157,7 @@ async function planRestore(scope: RestoreScope, input: Input, context: RunContex
     return planOneKey(scope, first, input, context);
   }
   const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased, skipValidation };
-  return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
+  return withCheck(cluster, await bulkRestoration(cluster, source, keys, context), wait * 1000);
 }
 
 async function findDifferences(
@@ -227,12 +227,12 @@ async function planOneKey(
   if (content) {
     return withCheck(
       cluster,
-      await keysRestoration(cluster, source, { ...content, skipValidation }, context),
+      await bulkRestoration(cluster, source, { ...content, skipValidation }, context),
       wait * 1000,
     );
   }
   const current = await readKey(cluster.store, key);
-  const change = await keyRestoration(cluster, source, state, current, {
+  const change = await singleRestoration(cluster, source, state, current, {
     overwriteLeased,
     skipValidation,
     valueLine: async after =>

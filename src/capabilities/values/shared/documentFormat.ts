@@ -20,7 +20,7 @@ export interface ObjectForm {
   readonly hideManagedFields: boolean;
   /** The notation of a binary value that the user edits. Without it, the value is a hex dump, which is read-only. */
   readonly notation?: Notation | 'messagePack';
-  /** The type of a protobuf message whose text is YAML, see `messageTypes.ts`. */
+  /** The type of a protobuf message whose text is YAML, see `messageTypeSettings.ts`. */
   readonly messageType?: MessageType;
   /** The encoding of a text that is not UTF-8, by its name in VS Code. Only the user can know it. */
   readonly encoding?: string;

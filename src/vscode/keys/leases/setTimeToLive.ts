@@ -8,7 +8,7 @@ import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialo
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
-import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/confirmChange';
 import { existingKey } from '../givenKey';
 
 /** Lets a key expire after some time, or never. */

@@ -8,7 +8,7 @@ import { shortenedKey } from '../../../report/keyInput';
 import { durationText, keysText, numberText, shortened } from '../../../report/messageText';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/confirmChange';
 import { openKey } from '../openKey';
 import { chooseLiveCluster, type KeyChoice, type LiveCluster } from './liveCluster';
 

@@ -19,7 +19,7 @@ import { readableReader } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { isPrefixTarget } from '../../shared/targets/keyTarget';
-import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/confirmChange';
 import { openKey } from '../openKey';
 import { chooseLiveCluster, type KeyChoice, type LiveCluster } from './liveCluster';
 

@@ -25,7 +25,7 @@ import {
 import { runInWindow } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { isMemberTarget } from '../../shared/targets/keyTarget';
-import { type ConfirmedRun, clusterToMaintain, confirmLongChange } from '../../shared/writes/longChanges';
+import { type ConfirmedRun, clusterToMaintain, confirmLongChange } from '../../shared/writes/confirmLongChange';
 import { askHistoryToKeep } from './historyQuestion';
 
 interface QuestionContext {

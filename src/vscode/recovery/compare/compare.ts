@@ -17,7 +17,7 @@ import { connectedSource } from '../../shared/connections/connectedSource';
 import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { delimiterOf } from '../../shared/settings';
-import { restoreKeys } from '../restore/restoreKeys';
+import { restoreManyKeys } from '../restore/restoreManyKeys';
 
 export type ComparisonAnswer = Answer<DiffInput, Differences, ComparisonButton>;
 
@@ -52,5 +52,5 @@ export function restoreDifferences(
   differences: readonly ListedDifference[],
 ): Promise<void> {
   const notes = [unlistedText(unlisted), isLimited && limitedText()];
-  return restoreKeys(services, request, { ...request, differences, notes }, right.generation);
+  return restoreManyKeys(services, request, { ...request, differences, notes }, right.generation);
 }

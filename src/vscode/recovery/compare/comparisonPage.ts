@@ -25,7 +25,7 @@ import { pickSeveral } from '../../shared/dialogs/pickSeveral';
 import { pickFilter } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { actOnKeys } from './actOnKeys';
+import { actOnDifferences } from './actOnDifferences';
 import { askComparison } from './askComparison';
 import { type ComparisonAnswer, runComparison } from './compare';
 import { openDifference } from './openDifference';
@@ -114,7 +114,7 @@ async function actAndCompareAgain(
 ): Promise<ComparisonAnswer | undefined> {
   let writes = 0;
   const counting = services.keyChanges.event(() => writes++);
-  await actOnKeys(services, button, comparison).finally(() => counting.dispose());
+  await actOnDifferences(services, button, comparison).finally(() => counting.dispose());
   if (writes === 0) {
     return undefined;
   }

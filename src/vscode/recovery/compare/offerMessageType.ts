@@ -3,7 +3,7 @@ import { textFromBytes } from '../../../core/base/bytes';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { shortened } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
-import { entryOfKey, setMessageType } from '../../shared/values/messageTypes';
+import { entryOfKey, setMessageType } from '../../shared/values/messageTypeSettings';
 
 /**
  * Offers the protobuf type of one side of a diff for the directory of the other. Without it, YAML is compared with a

@@ -33,9 +33,9 @@ import { runInWindow } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { findKeyOrPrefix, isKeyTarget, type KeysTarget } from '../../shared/targets/keyTarget';
 import { heldValues } from '../../shared/values/heldValues';
-import { requireGeneration } from '../../shared/writes/clusterChanges';
-import { restoreKey } from '../restore/restoreKey';
-import { restoreKeys } from '../restore/restoreKeys';
+import { requireGeneration } from '../../shared/writes/confirmChange';
+import { restoreManyKeys } from '../restore/restoreManyKeys';
+import { restoreOneKey } from '../restore/restoreOneKey';
 import { openLogFile } from './openLog';
 
 interface Page {
@@ -288,10 +288,10 @@ async function writeBack(services: Services, page: Page, { source, keys }: KeysO
   const { generation } = await connectedSource(connections, to);
   const [first] = keys;
   if (first && keys.length === 1) {
-    await restoreKey(services, request, first);
+    await restoreOneKey(services, request, first);
   } else {
     const compared = { prefix, findsDeletedKeys: true, differences: keys, notes: source.gaps };
-    await restoreKeys(services, request, compared, generation);
+    await restoreManyKeys(services, request, compared, generation);
   }
 }
 

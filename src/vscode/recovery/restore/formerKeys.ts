@@ -17,7 +17,7 @@ import { givenTarget } from '../../shared/targets/commandTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
 import { compare, restoreDifferences } from '../compare/compare';
-import { restoreKey } from './restoreKey';
+import { restoreOneKey } from './restoreOneKey';
 
 /** Restores a key as it was at an earlier revision: that of a row in the history, or of the active editor. */
 export async function restoreRevision(services: Services, given: unknown): Promise<boolean> {
@@ -35,7 +35,7 @@ export async function restoreRevision(services: Services, given: unknown): Promi
     return false;
   }
   const request = { left: { connectionId, revision }, right: { connectionId: to.configuration.id }, prefix: key };
-  return restoreKey(services, request, { kind: 'changed', key, leftRevision: revision, rightRevision: 0n });
+  return restoreOneKey(services, request, { kind: 'changed', key, leftRevision: revision, rightRevision: 0n });
 }
 
 /** Restores the selected rows of a tree that shows former keys, after comparing them with the current ones. */
@@ -44,7 +44,7 @@ export async function restoreFrom(services: Services, given: unknown, selected: 
   if (request && key) {
     const reader = await services.connections.reader(request.left.connectionId);
     const leftRevision = request.left.revision ?? (await reader.range({ key, countOnly: true })).revision;
-    await restoreKey(services, request, { kind: 'changed', key, leftRevision, rightRevision: 0n });
+    await restoreOneKey(services, request, { kind: 'changed', key, leftRevision, rightRevision: 0n });
   } else if (request) {
     const compared = await compare(services, request);
     const former = compared.listed.filter(({ left }) => left);

@@ -24,7 +24,7 @@ import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage, showWarningMessage, withProgress } from '../../shared/dialogs/dialogs';
 import { showPreview } from '../../shared/dialogs/showPreview';
 import type { Services } from '../../shared/services';
-import { requireGeneration } from '../../shared/writes/clusterChanges';
+import { requireGeneration } from '../../shared/writes/confirmChange';
 import type { RecentWrite } from '../../shared/writes/recentWrites';
 
 /** Milliseconds after the restoration. */

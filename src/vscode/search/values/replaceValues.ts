@@ -21,8 +21,8 @@ import {
 import type { TextChange, ValueReplacer } from '../../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../../shared/replacements/reviewReplacements';
 import type { Services } from '../../shared/services';
-import { loadMessageTypes } from '../../shared/values/messageTypes';
-import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';
+import { loadMessageTypes } from '../../shared/values/messageTypeSettings';
+import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/confirmChange';
 import { isAllSaved } from '../../shared/writes/unsavedKey';
 import type { ValueSearch } from './valueSearch';
 

@@ -15,7 +15,7 @@ import type { Services } from '../../shared/services';
 import { focusedRows } from '../../shared/targets/focusedRow';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget, rowsOf } from '../../shared/targets/keyTarget';
 import { directoryFromUri } from '../../shared/targets/keyUri';
-import { loadMessageTypes } from '../../shared/values/messageTypes';
+import { loadMessageTypes } from '../../shared/values/messageTypeSettings';
 import { askQuery } from './askQuery';
 import { replaceValues } from './replaceValues';
 import { ResultsView } from './resultsView';

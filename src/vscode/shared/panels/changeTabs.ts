@@ -11,7 +11,7 @@ import type { ReportView } from '../../../report/reportView';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import { isConnectionTarget } from '../targets/keyTarget';
-import { type ConfirmedRun, confirmLongChange, type PlannedChange } from '../writes/longChanges';
+import { type ConfirmedRun, confirmLongChange, type PlannedChange } from '../writes/confirmLongChange';
 import type { PanelName } from './pageList';
 import { type ReportKind, ReportTabs } from './reportTabs';
 

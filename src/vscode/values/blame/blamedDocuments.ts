@@ -23,7 +23,7 @@ import {
 } from '../../../core/kubernetes/fieldBlame';
 import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
 import { readNodesInThread } from '../../../core/kubernetes/textThread';
-import { findAuditLog } from '../../shared/connections/auditLogs';
+import { findAuditLog } from '../../shared/connections/auditLogSettings';
 import { otherFiles } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
 import { targetFromUri } from '../../shared/targets/keyUri';

@@ -23,7 +23,7 @@ import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
 import { confirmedFiles } from '../../shared/values/confirmedFiles';
 import { pendingKeys } from '../../shared/values/pendingKeys';
-import { requireSameCluster } from '../../shared/writes/clusterChanges';
+import { requireSameCluster } from '../../shared/writes/confirmChange';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';

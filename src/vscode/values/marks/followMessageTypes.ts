@@ -3,7 +3,7 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { settings } from '../../../manifest/ids';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { onDidChangeSettings } from '../../shared/settings';
-import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypes';
+import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypeSettings';
 import { watchFile } from '../../shared/watchFile';
 import { findTarget } from '../fileSystem/fileOfKey';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';

@@ -18,7 +18,7 @@ import { readWritePermissions } from '../../shared/connections/writePermissions'
 import type { Services } from '../../shared/services';
 import { type DocumentOptions, targetFromUri } from '../../shared/targets/keyUri';
 import { heldValues } from '../../shared/values/heldValues';
-import { loadMessageType } from '../../shared/values/messageTypes';
+import { loadMessageType } from '../../shared/values/messageTypeSettings';
 import { pendingKeys } from '../../shared/values/pendingKeys';
 import { fromEncoding } from '../../shared/values/textEncoding';
 import { fileReader } from '../fileSystem/fileReader';

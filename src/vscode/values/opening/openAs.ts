@@ -22,7 +22,7 @@ import { givenTarget } from '../../shared/targets/commandTarget';
 import { titleOfDocument } from '../../shared/targets/documentTitle';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { type DocumentFormat, uriFromKey } from '../../shared/targets/keyUri';
-import { loadMessageType } from '../../shared/values/messageTypes';
+import { loadMessageType } from '../../shared/values/messageTypeSettings';
 import { fromEncoding } from '../../shared/values/textEncoding';
 import { type ChosenForm, chooseForm, type FormParts } from './objectForms';
 import { pickMessageType } from './pickMessageType';

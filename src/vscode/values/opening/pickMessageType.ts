@@ -9,7 +9,12 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { shortened } from '../../../report/messageText';
 import { showInformationMessage, showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import { showFileDialog } from '../../shared/dialogs/fileDialog';
-import { entryOfKey, loadSchemaFile, messageTypeEntries, setMessageType } from '../../shared/values/messageTypes';
+import {
+  entryOfKey,
+  loadSchemaFile,
+  messageTypeEntries,
+  setMessageType,
+} from '../../shared/values/messageTypeSettings';
 
 /** Maximum number of `.proto` files of the workspace to offer. */
 const maxOffered = 200;

@@ -13,7 +13,7 @@ import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { Memory, Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
-import { loadMessageType } from '../../shared/values/messageTypes';
+import { loadMessageType } from '../../shared/values/messageTypeSettings';
 import { toEncoding } from '../../shared/values/textEncoding';
 import { confirmObjection } from '../../shared/writes/confirmObjection';
 import { createAskToReplace } from './askToReplace';

@@ -26,7 +26,7 @@ import {
 } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { askAndDelete } from '../../shared/writes/askAndDelete';
-import { clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
+import { clusterToChange, requireGeneration } from '../../shared/writes/confirmChange';
 import type { RecentWrite } from '../../shared/writes/recentWrites';
 
 export interface SavedObject {

@@ -4,7 +4,7 @@
  */
 
 import type { RevisionRange } from '../../snapshotDescription';
-import { guardOf } from '../wal/guardedWrite';
+import { guardOf } from '../wal/guardOfTransaction';
 import { changesIn, type LoggedCompare, type LoggedRequest } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import { type ChangeTable, mark } from './changeTable';

@@ -1,5 +1,5 @@
 import { equalBytes } from '../../../base/bytes';
-import { guardOf } from '../wal/guardedWrite';
+import { guardOf } from '../wal/guardOfTransaction';
 import { changesIn, type LoggedRequest, type LoggedTransaction, putsIn } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import { mark } from './changeTable';

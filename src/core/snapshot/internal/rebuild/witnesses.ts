@@ -4,7 +4,7 @@
  * it and names it in a comparison.
  */
 
-import { guardOf } from '../wal/guardedWrite';
+import { guardOf } from '../wal/guardOfTransaction';
 import { type LoggedKeys, type LoggedOperation, type LoggedRequest, putsIn, type Span } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import type { Assumption, JoinedHistory } from './joinedHistory';

@@ -1,4 +1,4 @@
-import { guardOf } from './guardedWrite';
+import { guardOf } from './guardOfTransaction';
 import { type LoggedRequest, type LoggedTransaction, putsIn } from './loggedRequest';
 import type { RecordedRows } from './recordedRows';
 import type { Replay, RequestSource } from './replay';

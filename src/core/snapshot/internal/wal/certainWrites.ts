@@ -1,5 +1,5 @@
 import { KeyTable } from '../keyIndex/keyTable';
-import { guardOf } from './guardedWrite';
+import { guardOf } from './guardOfTransaction';
 import type { DatabaseRow, LoggedDatabase } from './loggedDatabase';
 import { changesIn, type LoggedRequest, putsIn } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';

@@ -5,7 +5,7 @@ import { newWalk, walkBucket } from '../pages/buckets';
 import { CertainWrites } from './certainWrites';
 import { isWithin } from './databaseStart';
 import type { EntryRange, EntryRequests } from './entryRequests';
-import { guardOf } from './guardedWrite';
+import { guardOf } from './guardOfTransaction';
 import type { LoggedEntries } from './logEntries';
 import { checkRevisions, type LoggedDatabase } from './loggedDatabase';
 import { changesIn, type LoggedRequest, putsIn, type Span, spanEquals } from './loggedRequest';

@@ -8,7 +8,7 @@ import { firstNotBefore } from '../../../base/collections';
 import { KeyTable } from '../keyIndex/keyTable';
 import type { RevisionAnchor } from './anchoredReplay';
 import type { EntryRange } from './entryRequests';
-import { guardOf } from './guardedWrite';
+import { guardOf } from './guardOfTransaction';
 import { type LoggedCompare, type LoggedOperation, type LoggedRequest, type Span, spanEquals } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
 

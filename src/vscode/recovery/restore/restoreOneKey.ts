@@ -5,9 +5,9 @@ import {
   adoptPrefixes,
   type ComparisonRequest,
   definitionContent,
-  keyRestoration,
   type ListedDifference,
   readFormerState,
+  singleRestoration,
 } from '../../../capabilities/recovery';
 import { withHeldStates } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
@@ -16,12 +16,12 @@ import { commands } from '../../../manifest/commands';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
-import { loadDescribeChange } from '../../shared/values/messageTypes';
-import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { loadDescribeChange } from '../../shared/values/messageTypeSettings';
+import { clusterToChange, confirmAndApply } from '../../shared/writes/confirmChange';
 import { untilUnchanged } from '../../shared/writes/keyChanges';
 import { closeDifference, openDifference } from '../compare/openDifference';
 import { followRestoration } from './restoreCheck';
-import { restoreKeys } from './restoreKeys';
+import { restoreManyKeys } from './restoreManyKeys';
 
 /**
  * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The
@@ -31,7 +31,7 @@ import { restoreKeys } from './restoreKeys';
  * @throws EtcdscopeError `store.readOnly` before the user is asked; `key.notFound` if the left side does not have the
  * key.
  */
-export async function restoreKey(
+export async function restoreOneKey(
   services: Services,
   request: ComparisonRequest,
   difference: ListedDifference,
@@ -63,7 +63,7 @@ async function showAndRestore(
   // Only the key itself is held: its revision can be compacted for a comparison, and for a diff.
   const content = !request.held && (await definitionContent(cluster, source, former));
   if (content) {
-    await restoreKeys(services, { ...request, prefix: content.prefix }, content, cluster.generation);
+    await restoreManyKeys(services, { ...request, prefix: content.prefix }, content, cluster.generation);
     return true;
   }
   const describeChange = await loadDescribeChange(cluster.etcdPrefixes);
@@ -75,7 +75,7 @@ async function showAndRestore(
         current?.value.length,
         after.length,
       ]);
-    const change = await keyRestoration(cluster, source, former, current, { isRetry, valueLine });
+    const change = await singleRestoration(cluster, source, former, current, { isRetry, valueLine });
     if (!change.apply) {
       services.keyChanges.fire(target);
     }

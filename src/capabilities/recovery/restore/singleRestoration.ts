@@ -22,7 +22,7 @@ import { connectionLine } from '../../keys/shared/changeLines';
 import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
-import type { RestorationOutcome } from './keysRestoration';
+import type { RestorationOutcome } from './bulkRestoration';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines, type Restoration, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
@@ -68,7 +68,7 @@ export interface KeyRestorationOptions extends GateOptions {
  * Returns the restoration of one key. Its `apply` throws `key.conflict` if more than a status has changed since
  * `current`.
  */
-export async function keyRestoration(
+export async function singleRestoration(
   cluster: ChangedCluster,
   source: Source,
   state: FormerState,
@@ -96,7 +96,7 @@ export async function keyRestoration(
   }
   const isHeld = isHeldByOther(current, former.lease);
   if (isHeld && !overwriteLeased) {
-    const plan = () => keyRestoration(cluster, source, state, current, { ...options, overwriteLeased: true });
+    const plan = () => singleRestoration(cluster, source, state, current, { ...options, overwriteLeased: true });
     return { ...refusedChange(heldText([key])), override: takeOver(plan) };
   }
   // A key that exists keeps its current lease.

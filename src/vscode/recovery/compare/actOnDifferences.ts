@@ -16,13 +16,17 @@ import { saveText } from '../../shared/dialogs/saveText';
 import type { Services } from '../../shared/services';
 import type { CopyTarget } from '../../shared/targets/copyTarget';
 import type { KeysTarget, KeyTarget } from '../../shared/targets/keyTarget';
-import { restoreKey } from '../restore/restoreKey';
+import { restoreOneKey } from '../restore/restoreOneKey';
 import { restoreDifferences } from './compare';
 
 type Keys = readonly ListedDifference[];
 
 /** Runs the command behind a button of a comparison. */
-export async function actOnKeys(services: Services, button: KeysButton, comparison: Comparison): Promise<unknown> {
+export async function actOnDifferences(
+  services: Services,
+  button: KeysButton,
+  comparison: Comparison,
+): Promise<unknown> {
   const run = vscode.commands.executeCommand;
   const keys = button[about];
   const existing = keys.map(each => targetOn(each.right ? 'right' : 'left', each, comparison));
@@ -79,7 +83,7 @@ function restore(services: Services, comparison: Comparison, keys: Keys): Promis
   const namespace = only?.kind === 'deleted' && namespaceOfKey(only.key, etcdPrefixes);
   const all = namespace ? listed.filter(({ key }) => isInNamespace(key, namespace, etcdPrefixes)) : keys;
   if (only && all.length === 1) {
-    return restoreKey(services, request, only, vscode.ViewColumn.Beside);
+    return restoreOneKey(services, request, only, vscode.ViewColumn.Beside);
   }
   return restoreDifferences(services, comparison, all);
 }

@@ -12,13 +12,13 @@ import { showInformationMessage, withCancellableProgress } from '../shared/dialo
 import type { Services } from '../shared/services';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
-import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply } from '../shared/writes/confirmChange';
 
 /** The maximum number of keys to delete from several rows. They are deleted one by one, unlike those of a directory. */
 const maxKeys = 10_000;
 
 /** Deletes the keys of all selected rows, after one question. Keys that are written after the question stay. */
-export async function deleteKeys(services: Services, row: unknown, selected: unknown): Promise<void> {
+export async function deleteManyKeys(services: Services, row: unknown, selected: unknown): Promise<void> {
   const rows = keyRowsOf(row, selected);
   const [only] = rows;
   // A row of an earlier revision can have the name of a current key.

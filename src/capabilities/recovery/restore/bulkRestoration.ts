@@ -46,7 +46,14 @@ import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate
 import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
-import { isHeld, type KeyRestorePlan, leftOutTexts, lostTexts, planOf, planWithout } from './keyRestorePlan';
+import {
+  classifyDifferences,
+  isHeld,
+  type KeyRestorePlan,
+  leftOutTexts,
+  lostTexts,
+  planWithout,
+} from './classifyDifferences';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
@@ -94,7 +101,7 @@ interface Planned {
  * Returns the restoration of many keys. Keys that only the cluster has stay, and a key that was written since the
  * comparison is left alone.
  */
-export async function keysRestoration(
+export async function bulkRestoration(
   cluster: ChangedCluster,
   source: Source,
   compared: ComparedKeys,
@@ -103,7 +110,7 @@ export async function keysRestoration(
   const { signal } = context;
   const { differences, notes, uids = [], overwriteLeased } = compared;
   const formerLeases = differences.flatMap(({ kind, left }) => (kind === 'deleted' && left ? [left.lease] : []));
-  const all = planOf(
+  const all = classifyDifferences(
     differences,
     await existingLeases(cluster, source, formerLeases),
     cluster.etcdPrefixes,
@@ -115,7 +122,7 @@ export async function keysRestoration(
   });
   const restoration = { ...found, uids: new Map([...uids, ...found.uids]) };
   const plan = planWithout(all, restoration);
-  const planAll = () => keysRestoration(cluster, source, { ...compared, overwriteLeased: true }, {});
+  const planAll = () => bulkRestoration(cluster, source, { ...compared, overwriteLeased: true }, {});
   const override = plan.held.length > 0 ? takeOver(planAll) : undefined;
   if (plan.deleted.length + plan.changed.length === 0) {
     if (found.hasEndingNamespace) {
@@ -141,7 +148,7 @@ export async function keysRestoration(
   };
   const writes = writesOfRestoration(from.reader, to.reader, restoration);
   const without = (isBlocked: (key: Uint8Array) => boolean) =>
-    keysRestoration(
+    bulkRestoration(
       cluster,
       source,
       { ...compared, differences: differences.filter(({ key }) => !isBlocked(key)) },

@@ -2,9 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { withoutOwnerText } from '../../../capabilities/keys/shared/omittedObjects';
 import {
   adoptPrefixes,
+  bulkRestoration,
   type ComparedKeys,
   type ComparisonRequest,
-  keysRestoration,
 } from '../../../capabilities/recovery';
 import { withHeldStates } from '../../../capabilities/source';
 import { isOutage } from '../../../core/base/errors';
@@ -14,7 +14,7 @@ import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/confirmChange';
 import { followRestoration } from './restoreCheck';
 
 /**
@@ -22,7 +22,7 @@ import { followRestoration } from './restoreCheck';
  * @param generation That of the right side when it was compared. Its revisions say nothing about a different cluster at
  * the same address.
  */
-export async function restoreKeys(
+export async function restoreManyKeys(
   services: Services,
   request: ComparisonRequest,
   compared: ComparedKeys,
@@ -42,7 +42,7 @@ export async function restoreKeys(
     keysText(compared.differences.filter(({ left }) => left).length),
   );
   const change = await withCancellableProgress(preparing, (_report, signal) =>
-    keysRestoration(cluster, source, compared, { signal }),
+    bulkRestoration(cluster, source, compared, { signal }),
   );
   const { restored, write, sentence = '' } = (await confirmAndApply(services, cluster, change)) ?? {};
   if (!restored) {
@@ -53,7 +53,7 @@ export async function restoreKeys(
   const followed = write ?? { connectionId, generation, sentence, range: prefixRange(request.prefix), revision: 0n };
   void followRestoration(services, followed, { applied, newUids: uids.values() });
   if (withoutOwner.length > 0 && rest) {
-    const finish = async () => restoreKeys(services, request, await rest(), generation);
+    const finish = async () => restoreManyKeys(services, request, await rest(), generation);
     offerToFinish(services, withoutOwner, finish).catch(error => showError(services, error));
   } else if (withoutOwner.length > 0) {
     void showWarningMessage(withoutOwnerText(withoutOwner, undefined));

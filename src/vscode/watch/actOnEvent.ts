@@ -67,7 +67,7 @@ const commandOf = {
 } as const;
 
 /** Runs an action for the key of an event, with the same commands as for a row of the tree, or compares its values. */
-export async function actOnKey(
+export async function actOnEvent(
   services: Services,
   target: KeyTarget,
   entry: EventEntry | undefined,

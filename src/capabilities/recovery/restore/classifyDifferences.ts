@@ -47,7 +47,7 @@ export interface KeyRestorePlan {
  * Decides what happens to the keys.
  * @param leases Those that deleted keys can have again, see `existingLeases`.
  */
-export function planOf(
+export function classifyDifferences(
   differences: readonly ListedDifference[],
   leases: ReadonlySet<bigint>,
   etcdPrefixes: EtcdPrefixes,

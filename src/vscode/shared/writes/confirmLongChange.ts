@@ -8,7 +8,7 @@ import { textToType, typingPrompt } from '../../../capabilities/typedConfirmatio
 import type { Button } from '../../../report/buttons';
 import { connectedCluster } from '../connections/connectedSource';
 import type { Services } from '../services';
-import { askToApply, type ConfirmedChange } from './clusterChanges';
+import { askToApply, type ConfirmedChange } from './confirmChange';
 
 export interface PlannedChange<Progress, Own extends Button> {
   readonly change: LongChange<Progress, Own>;
