@@ -1,6 +1,6 @@
 /** What a cluster and its members report, and how they are reached. */
 
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
 import type { EventLoopUtilization } from 'node:perf_hooks';
 import type { CallOptions, KeyRange } from '../base/keyValue';
 import type { KeyPermission } from '../keyspace/readableKeyspace';
