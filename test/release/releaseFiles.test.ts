@@ -30,6 +30,8 @@ type Program = readonly [string, ...string[]];
 describe('the files of a release', () => {
   let folder: string;
   let etcd: RunningEtcd;
+  /** It has enough keys for a thread. */
+  let large: RunningEtcd;
   const read = (name: string) => readFile(join(release, name), 'utf8');
   const run = ([program, ...first]: Program, line: string, environment?: Environment) =>
     ended(spawn(program, [...first, ...line.split(' ')], { cwd: folder, env: plainEnvironment(environment) }));
@@ -51,12 +53,14 @@ describe('the files of a release', () => {
     etcd = await startEtcd();
     await etcd.etcdctl(['put', '/app/long', 'needle '.repeat(10_000)]);
     await etcd.etcdctl(['snapshot', 'save', join(folder, 'backup.db')]);
-    await fillLargeCluster(etcd.endpoints[0] ?? '', minKeysOfThread, false);
+    large = await startEtcd();
+    await fillLargeCluster(large.endpoints[0] ?? '', minKeysOfThread, false);
     await execute('chmod', ['-R', 'a+rX', folder]);
     await chmod(join(folder, 'tmp'), 0o1777);
   });
   after(async () => {
     await etcd?.stop();
+    await large?.stop();
     if (folder) {
       await rm(folder, { recursive: true, force: true });
     }
@@ -69,7 +73,7 @@ describe('the files of a release', () => {
       [`health ${cluster}`, /passed/],
       [`access add-user ${name} --certificate-only --yes ${cluster}`, new RegExp(`✓.*${name}`)],
       [`search needle --in values -o name ${cluster}`, /^\/app\/long\n$/],
-      [`leftovers ${cluster}`, /10,000 keys/],
+      [`leftovers --endpoints=${large.endpoints}`, /10,000 keys/],
       ['diagnose logs.tgz', /cp-2 was removed from the cluster/],
       [`snapshot rebuild tmp/${name}.db --from member.tgz`, /revision/],
       [`get ns/kube-system --snapshot tmp/${name}.db`, /^kind: Namespace$/m],
