@@ -2,6 +2,8 @@
 
 import type { X509Certificate } from 'node:crypto';
 import type { EventLoopUtilization } from 'node:perf_hooks';
+import type { MemberCallOptions } from '../base/concurrency';
+import { throwIfUnexpected } from '../base/errors';
 import type { CallOptions, KeyRange } from '../base/keyValue';
 import type { KeyPermission } from '../keyspace/readableKeyspace';
 import type { ResponseHeader } from './internal/header';
@@ -298,5 +300,24 @@ export class RoundTrips {
   get shortest(): number {
     const measurements = [...this.measurements.values()].flat();
     return measurements.length === 0 ? 0 : Math.min(...measurements.map(({ elapsed }) => elapsed));
+  }
+}
+
+/**
+ * Returns true if the member at an endpoint says that it is defragmenting. It then answers neither a status nor a read,
+ * but still serves /metrics (seen with etcd 3.5 and 3.6). False also if it serves none on its client port.
+ * @throws {EtcdscopeError} `cancelled`.
+ */
+export async function isDefragmenting(
+  access: { httpGet(endpoint: string, path: string, options: MemberCallOptions): Promise<HttpAnswer> },
+  endpoint: string,
+  options: MemberCallOptions,
+): Promise<boolean> {
+  try {
+    const { body } = await access.httpGet(endpoint, '/metrics', options);
+    return body.includes('\netcd_disk_defrag_inflight 1\n');
+  } catch (error) {
+    throwIfUnexpected(error, 'cancelled');
+    return false;
   }
 }

@@ -1,11 +1,10 @@
 /** The state of a member, and the quorum that follows from all of them. */
 
 import { groupBy } from '../base/collections';
-import type { MemberCallOptions } from '../base/concurrency';
-import { EtcdscopeError, isOutage, throwIfUnexpected } from '../base/errors';
+import { EtcdscopeError, isOutage } from '../base/errors';
 import { parseRoute } from '../base/locations';
 import type { MemberStatus, RoundTrips } from '../etcd/clusterTypes';
-import type { MemberAccess, MemberReader } from '../etcd/memberAccess';
+import type { MemberReader } from '../etcd/memberAccess';
 import type {
   AlarmFacts,
   AlarmType,
@@ -536,23 +535,4 @@ export function firstThat<Answer>(
     // Has no effect if an answer has fitted.
     void Promise.all(checked).then(() => (failures.length > 0 ? reject(failures[0]) : resolve(undefined)));
   });
-}
-
-/**
- * Returns true if the member at an endpoint says that it is defragmenting. It then answers neither a status nor a read,
- * but still serves /metrics (seen with etcd 3.5 and 3.6). False also if it serves none on its client port.
- * @throws {EtcdscopeError} `cancelled`.
- */
-export async function isDefragmenting(
-  access: Pick<MemberAccess, 'httpGet'>,
-  endpoint: string,
-  options: MemberCallOptions,
-): Promise<boolean> {
-  try {
-    const { body } = await access.httpGet(endpoint, '/metrics', options);
-    return body.includes('\netcd_disk_defrag_inflight 1\n');
-  } catch (error) {
-    throwIfUnexpected(error, 'cancelled');
-    return false;
-  }
 }

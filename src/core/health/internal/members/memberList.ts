@@ -3,13 +3,14 @@ import type { MemberCallOptions } from '../../../base/concurrency';
 import {
   type ClusterMember,
   type Intermediary,
+  isDefragmenting,
   isListOfProxies,
   type MemberStatus,
   type Members,
 } from '../../../etcd/clusterTypes';
 import type { MemberReader } from '../../../etcd/memberAccess';
 import { type EndpointFacts, type Fact, notAsked, type Problem, settleAsFact } from '../../healthFacts';
-import { type Deadline, firstThat, isDefragmenting, sleep } from '../../memberState';
+import { type Deadline, firstThat, sleep } from '../../memberState';
 import { metricsOwnerAt } from '../../readMetrics';
 
 /**
