@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -13,6 +12,7 @@ import { fillLogFile } from '../support/etcd/fillLogFile';
 import type { RunningEtcd } from '../support/etcd/startEtcd';
 import { eventually } from '../support/eventually';
 import { relocateBlock } from '../support/relocateBlock';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { createShop, runningShop, shopState, waitForGarbageCollector } from './shop';
 
 /** The time between the backup and the mistake. ETCDSCOPE_WORK_SECONDS sets a longer one. */
@@ -24,12 +24,11 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
   let plane: ControlPlane;
   let folder: string;
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-moment-'));
+    folder = temporaryFolder();
     plane = await startControlPlane();
   });
   after(async () => {
     await plane?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('runs again after the commands that etcdscope prints', async () => {

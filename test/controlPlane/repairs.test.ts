@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import { eventually } from '../support/eventually';
 import type { AnyObject } from '../support/recordedIncidents';
+import { temporaryFolder } from '../support/temporaryFolder';
 
 const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const widgets = '/apis/example.com/v1/namespaces/default/widgets';
@@ -230,7 +230,7 @@ describe('findings and restores, with a real API server', function () {
   });
 
   it('refuse an import that would break a list', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'import-'));
+    const folder = temporaryFolder();
     const file = join(folder, 'keys.jsonl');
     const metadata = { name: 'a', namespace: 'default' };
     const values = {
@@ -244,7 +244,6 @@ describe('findings and restores, with a real API server', function () {
       await writeFile(file, JSON.stringify({ key: `/registry/${path}`, value: JSON.stringify(value) }));
       assert.match(await run('import', file, '--yes'), /Nothing was written: \S+ is not an object/, path);
     }
-    await rm(folder, { recursive: true });
   });
 
   it('show in the health check what makes the API server fail', async () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText } from '../../src/core/base/bytes';
@@ -13,6 +12,7 @@ import { runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import { eventually } from '../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../support/tcpProxy';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { createShop, ownedUids, runningShop, type ShopState, shopState, waitForGarbageCollector } from './shop';
 
 /** Each is restored from the source that it is named after. */
@@ -53,7 +53,7 @@ describe('a namespace that was deleted through a real API server', function () {
   };
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-namespace-'));
+    folder = temporaryFolder();
     plane = await startControlPlane();
     proxy = await startTcpProxy(plane.etcd.members[0]?.port ?? 0);
     proxy.delay(networkDelay);
@@ -79,7 +79,6 @@ describe('a namespace that was deleted through a real API server', function () {
     store?.close();
     await proxy?.close();
     await plane?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('runs again with its volumes, from the history of the cluster', () => restore('history'));

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { repositoryRoot } from '../support/repositoryRoot';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { installedPackage } from './support/installedPackage';
 import { useWorkbench } from './support/journey';
 import { panelPage } from './support/panel';
@@ -20,7 +20,7 @@ describe('a window in a different language', () => {
   let extension: string;
 
   before(async () => {
-    extension = await mkdtemp(join(tmpdir(), 'etcdscope-language-'));
+    extension = temporaryFolder();
     await cp(await installedPackage(), extension, { recursive: true });
     const without = (all: object, ...keys: readonly string[]) =>
       JSON.stringify(Object.fromEntries(Object.entries(all).filter(([key]) => !keys.includes(key))));
@@ -28,7 +28,6 @@ describe('a window in a different language', () => {
     await writeFile(join(extension, textsFile), without(texts, 'Search Keys', 'Pages'));
   });
   const workbench = useWorkbench(() => ({ language, extension }));
-  after(() => rm(extension, { recursive: true, force: true }));
 
   it('has the translations of the manifest, of the extension and of its pages', async () => {
     const { page, screenshot } = workbench();

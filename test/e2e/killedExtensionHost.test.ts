@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { symlink } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { findEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { useWorkbench } from './support/journey';
 import { pressDialogButton } from './support/messages';
 import { chooseFromContextMenu, openViewContainer, treeRow } from './support/tree';
@@ -23,7 +23,7 @@ describe('an extension host that is killed', function () {
     if (process.platform !== 'linux') {
       skip(this, 'the processes of VS Code are found in /proc');
     }
-    programs = await mkdtemp(join(tmpdir(), 'etcdscope-programs-'));
+    programs = temporaryFolder();
     const { etcd, etcdutl = '' } = await findEtcd('3.5');
     await symlink(etcd, join(programs, 'etcd'));
     await symlink(etcdutl, join(programs, 'etcdutl'));
@@ -31,10 +31,9 @@ describe('an extension host that is killed', function () {
     // Otherwise, VS Code takes the PATH of a login shell.
     process.env.VSCODE_CLI = '1';
   });
-  after(async () => {
+  after(() => {
     process.env.PATH = path;
     delete process.env.VSCODE_CLI;
-    await rm(programs, { recursive: true, force: true });
   });
   const workbench = useWorkbench();
 

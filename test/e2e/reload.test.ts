@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
 import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../src/core/etcd/openEtcd';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { activeEditor, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
 import {
@@ -31,14 +29,13 @@ describe('a reload of the window', function () {
   let store: EtcdStore;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-reload-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
   });
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const workbench = useWorkbench(() => ({

@@ -1,7 +1,6 @@
 /** Asks every reading capability the same question in each front end that offers it, and compares the answers. */
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -20,6 +19,7 @@ import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { runCommandLine } from '../support/commandLine';
 import { assertIncludes, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { patience, setThresholds } from './health/thresholds';
 import { shownListRows, shownReport } from './shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
@@ -172,7 +172,7 @@ describe('every reading capability', function () {
   }
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-every-capability-'));
+    folder = temporaryFolder();
     const ignore = async () => undefined;
     Object.assign(vscode.window, { showInformationMessage: ignore, showWarningMessage: ignore });
     const database = gunzipSync(await readFile(fixture('incidents/quota-late.db.gz')));
@@ -191,7 +191,6 @@ describe('every reading capability', function () {
     Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
     await setThresholds(undefined);
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   /**
@@ -314,11 +313,10 @@ async function askTerminal(
     ...(usesAuditLog && auditLog ? ['--audit-log', auditLog] : []),
   ];
   // With a file for its output, a command prints the gaps on the error stream, one in each line.
-  const out = join(await mkdtemp(join(tmpdir(), 'etcdscope-answer-')), 'answer.txt');
+  const out = join(temporaryFolder(), 'answer.txt');
   const { code, stderr } = await runCommandLine([...args, '-o', 'table', '--out', out]);
   assert.notEqual(code, 2, stderr);
   const text = await readFile(out, 'utf8');
-  await rm(join(out, '..'), { recursive: true });
   return { text, gaps: stderr.split('\n').filter(line => line !== '' && text.includes(line)) };
 }
 
@@ -395,7 +393,7 @@ function listLines(text: string, { varies, extraSection }: Question): readonly s
   const [_header, verdict = '', ...sections] = text
     .replaceAll(nextSteps, '')
     .replaceAll(onlyInTab, '')
-    .replaceAll(/\/\S*etcdscope-every-capability-\w+\//g, '')
+    .replaceAll(/\/\S*etcdscope-test-\w+\//g, '')
     .split(/\n\n+(?=\S)/);
   const rows = sections.flatMap(section => {
     const [title = '', ...lines] = section.split('\n');

@@ -1,8 +1,7 @@
 /** Each test sends one input through VS Code and through the command line. */
 
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
@@ -17,6 +16,7 @@ import { assertIncludes, eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { ownedObjects } from '../support/ownedObjects';
 import { repositoryRoot } from '../support/repositoryRoot';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { showComparison, shownReport, waitForReportText, waitForViewText } from './shownParts';
 import { answering, closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
@@ -56,7 +56,7 @@ describe('a window and a terminal', function () {
 
   before(async () => {
     cluster = await startTestCluster();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-same-answers-'));
+    folder = temporaryFolder();
     await cluster.put('/registry/namespaces/kube-system', kubeSystem);
   });
   beforeEach(() => {
@@ -73,7 +73,6 @@ describe('a window and a terminal', function () {
   });
   after(async () => {
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('object to the same write, for the same reasons', async function () {

@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Database } from 'node-sqlite3-wasm';
@@ -19,6 +18,7 @@ import { orSkip } from '../support/reach/debianPrograms';
 import { startKubeApi } from '../support/reach/kubeApi';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { skip } from '../support/skip';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { troubleSample } from '../support/troubleCases';
 
 const release = join(repositoryRoot, 'dist/release');
@@ -40,7 +40,7 @@ describe('the files of a release', () => {
     if (process.platform !== 'linux') {
       skip(this, 'the executables of a local release are for Linux');
     }
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-installed-'));
+    folder = temporaryFolder();
     await execute('tar', ['-xzf', join(release, `etcdscope-linux-${process.arch}.tar.gz`)], { cwd: folder });
     await cp(troubleSample, join(folder, 'logs.tgz'));
     await cp(join(repositoryRoot, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(folder, 'member.tgz'));
@@ -62,7 +62,6 @@ describe('the files of a release', () => {
     await etcd?.stop();
     await large?.stop();
     if (folder) {
-      await rm(folder, { recursive: true, force: true });
     }
   });
 

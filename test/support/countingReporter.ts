@@ -3,6 +3,7 @@ import Mocha from 'mocha';
 import { abandonWaits } from './eventually';
 import { skipReason } from './skip';
 import { type SuiteReport, writeSuiteReport } from './suiteReport';
+import { followTests } from './undoAtEnd';
 
 /** Of the message and the stack of a failure. An assertion can quote megabytes. */
 const maxFailureCharacters = 10_000;
@@ -21,6 +22,7 @@ export default class CountingReporter extends Mocha.reporters.Spec {
 
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
+    followTests(runner);
     const { EVENT_TEST_BEGIN, EVENT_TEST_END, EVENT_TEST_PASS, EVENT_TEST_FAIL, EVENT_TEST_PENDING } =
       Mocha.Runner.constants;
     const { EVENT_HOOK_END, EVENT_RUN_END } = Mocha.Runner.constants;

@@ -1,7 +1,5 @@
 /** The recorded incidents of test/fixtures/incidents, and invented ones on the same cluster. */
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { KeyValue, RangeRequest, RangeResult } from '../../src/core/base/keyValue';
 import { isInRange } from '../../src/core/keyspace/keyspaceReader';
@@ -10,19 +8,16 @@ import { decodeValue } from '../../src/core/kubernetes/decodeValue';
 import { encodeEdit } from '../../src/core/kubernetes/internal/encode/encodeEdit';
 import { openWriteAheadLog, type WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
 import { repositoryRoot } from './repositoryRoot';
+import { temporaryFolder } from './temporaryFolder';
 
 export async function withIncident<T>(
   name: string,
   use: (log: WriteAheadLog, folder: string) => Promise<T>,
 ): Promise<T> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-incident-'));
-  try {
-    execFileSync('tar', ['-xzf', join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`), '-C', folder]);
-    const log = await openWriteAheadLog(folder);
-    return await use(log, folder).finally(() => log.close());
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  const folder = temporaryFolder();
+  execFileSync('tar', ['-xzf', join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`), '-C', folder]);
+  const log = await openWriteAheadLog(folder);
+  return await use(log, folder).finally(() => log.close());
 }
 
 export type RecordedWrite = readonly [key: string, value: Uint8Array | undefined];

@@ -1,10 +1,10 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConnectionVaults } from '../../src/capabilities/encryption/shared/vaultsByConnection';
 import { encryptAtRest } from '../../src/core/encryption/atRestCiphers';
 import { parseEncryptionConfiguration } from '../../src/core/encryption/configurationText';
 import type { Connection } from '../../src/vscode/shared/connections/connection';
+import { temporaryFolder } from './temporaryFolder';
 
 export interface SealedValues {
   readonly connectionId: string;
@@ -20,7 +20,7 @@ export interface SealedValues {
 /** A connection with an EncryptionConfiguration of two AES-CBC keys, for everything. */
 export async function sealedValues(): Promise<SealedValues> {
   const connectionId = 'sealed';
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-sealed-'));
+  const directory = temporaryFolder();
   const file = join(directory, 'encryption.json');
   const keys = ['one', 'two'].map((name, at) => ({ name, secret: Buffer.alloc(32, at).toString('base64') }));
   await writeFile(file, configurationText(keys));
@@ -51,7 +51,6 @@ export async function sealedValues(): Promise<SealedValues> {
     },
     stop: async () => {
       atRest.dispose();
-      await rm(directory, { recursive: true });
     },
   };
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { gzipSync } from 'node:zlib';
@@ -25,6 +24,7 @@ import { unpackLog } from '../../src/sources/files/unpackLog';
 import { unpackSnapshot } from '../../src/sources/files/unpackSnapshot';
 import { workOnTexts, workOnValues } from '../support/hostileWork';
 import { startKmsPlugin } from '../support/kmsPlugin';
+import { temporaryFolder } from '../support/temporaryFolder';
 import { noUnixSockets, skipOnWindows } from '../support/windows';
 
 /** Short, because Node.js quotes only a few characters of a long text. */
@@ -48,10 +48,9 @@ const pem = (label: string) => `-----BEGIN ${label}-----\n${secret}\n-----END ${
 
 describe('an error', () => {
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-errors-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   const file = async (name: string, bytes: Uint8Array | string) => {
     await writeFile(join(folder, name), bytes);

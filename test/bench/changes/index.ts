@@ -6,12 +6,12 @@
  *   npm run bench -- changes [WRITES] [--beside FOLDER]
  */
 
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { type AnyObject, type RecordedWrite, recordedWrites } from '../../support/recordedIncidents';
 import { compare, inOwnProcess, type Work } from '../../support/sideBySide';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { guardedPut, LogWriter, message } from '../../unit/core/snapshot/logWriter';
 
 const rounds = 5;
@@ -77,18 +77,14 @@ async function writeLog(folder: string, count: number): Promise<void> {
 }
 
 export async function run([size = '1000000']: readonly string[]): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
-  try {
-    await mkdir(join(folder, 'wal'));
-    await writeLog(join(folder, 'wal'), Number(size));
-    const script = join(__dirname, 'timelineOnce.js');
-    const work: Work = {
-      name: 'replay and timeline',
-      aim: { bothToReplay: 1.5, megabytes: 200 },
-      run: build => inOwnProcess(script, build, folder),
-    };
-    await compare({ bench: 'changes', works: [work], rounds });
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  const folder = temporaryFolder();
+  await mkdir(join(folder, 'wal'));
+  await writeLog(join(folder, 'wal'), Number(size));
+  const script = join(__dirname, 'timelineOnce.js');
+  const work: Work = {
+    name: 'replay and timeline',
+    aim: { bothToReplay: 1.5, megabytes: 200 },
+    run: build => inOwnProcess(script, build, folder),
+  };
+  await compare({ bench: 'changes', works: [work], rounds });
 }

@@ -5,43 +5,38 @@
  *   npm run bench -- diagnose [megabytes]
  */
 import { createWriteStream } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { run as runCommand } from '../../support/processes';
 import { compare } from '../../support/sideBySide';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { filesOfCase } from '../../support/troubleCases';
 
 export async function run([megabytes = '1000']: readonly string[] = []): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
+  const folder = temporaryFolder();
   const path = join(folder, 'etcd.log');
-  try {
-    await pipeline(logOf(Number(megabytes) * 1e6), createWriteStream(path));
-    // The last line of the process has its peak memory, in KiB.
-    const peak = `data:text/javascript,process.on('exit',()=>{console.log(process.resourceUsage().maxRSS);process.exitCode=0})`;
-    const diagnose = async (build: string) => {
-      const started = performance.now();
-      const output = await runCommand(process.execPath, [
-        '--import',
-        peak,
-        join(build, 'dist/etcdscope.mjs'),
-        'diagnose',
-        path,
-      ]);
-      return { milliseconds: performance.now() - started, megabytes: Number(output.trim().split('\n').at(-1)) / 1024 };
-    };
-    await compare({
-      bench: 'diagnose',
-      rival: {
-        name: 'jq',
-        run: () => runCommand('sh', ['-c', `jq -c 'select(.level != "info")' '${path}' > /dev/null`]),
-      },
-      works: [{ name: 'diagnose', aim: { ratio: 0.25, megabytes: 150 }, run: diagnose }],
-    });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await pipeline(logOf(Number(megabytes) * 1e6), createWriteStream(path));
+  // The last line of the process has its peak memory, in KiB.
+  const peak = `data:text/javascript,process.on('exit',()=>{console.log(process.resourceUsage().maxRSS);process.exitCode=0})`;
+  const diagnose = async (build: string) => {
+    const started = performance.now();
+    const output = await runCommand(process.execPath, [
+      '--import',
+      peak,
+      join(build, 'dist/etcdscope.mjs'),
+      'diagnose',
+      path,
+    ]);
+    return { milliseconds: performance.now() - started, megabytes: Number(output.trim().split('\n').at(-1)) / 1024 };
+  };
+  await compare({
+    bench: 'diagnose',
+    rival: {
+      name: 'jq',
+      run: () => runCommand('sh', ['-c', `jq -c 'select(.level != "info")' '${path}' > /dev/null`]),
+    },
+    works: [{ name: 'diagnose', aim: { ratio: 0.25, megabytes: 150 }, run: diagnose }],
+  });
 }
 
 async function* logOf(bytes: number): AsyncGenerator<string, void> {

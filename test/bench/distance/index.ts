@@ -7,8 +7,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { emptyBytes } from '../../../src/core/base/bytes';
@@ -26,6 +25,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 import { seededRandom } from '../../support/seededRandom';
 import { builds, type Figures, median, timed } from '../../support/sideBySide';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { measureNode, measureProgram } from '../large/measureProgram';
 
 const roundTrip = 80;
@@ -129,7 +129,7 @@ async function withCost({ etcd }: Far, work: () => Promise<Figures>) {
 }
 
 async function large(): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-distance-'));
+  const folder = temporaryFolder();
   const save = ['snapshot', 'save', join(folder, 'saved.db')];
   const groups = [
     { rival: ['get', '--prefix', '/'], own: [['space'], ['export']], aim: '1.2 ×, 300 MB' },

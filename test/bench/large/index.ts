@@ -9,14 +9,14 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { link, mkdir, mkdtemp, rm, utimes } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { link, mkdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { commandLinePath } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
 import { fillLargeCluster } from '../../support/largeCluster';
 import { compare, type Work } from '../../support/sideBySide';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { measureNode, measureProgram } from './measureProgram';
 
 const why = 'why deploy/web -n shop';
@@ -33,7 +33,7 @@ export async function run(args: string[]): Promise<void> {
     options: { objects: text, rounds: text, only: text, more: flag, yaml: flag, window: flag },
   });
   const { objects = 200_000, rounds = 3, only = '', yaml = false } = values;
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-large-'));
+  const folder = temporaryFolder();
   const etcd = await startEtcd({ quota: 16e9 });
   const [endpoint = ''] = etcd.endpoints;
   const file = join(folder, 'large.db');
@@ -114,6 +114,5 @@ export async function run(args: string[]): Promise<void> {
     await beside('an empty Node.js', () => measureNode('-e', ''), short, 11);
   } finally {
     await etcd.stop();
-    await rm(folder, { recursive: true, force: true });
   }
 }

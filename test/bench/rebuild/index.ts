@@ -5,12 +5,12 @@
  *   npm run bench -- rebuild [rounds] [times 500 MB]
  */
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { startEtcd } from '../../support/etcd';
 import { compare, inOwnProcess } from '../../support/sideBySide';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { loadKeys } from '../snapshot/loadKeys';
 
 /** Values as large as many objects of Kubernetes, in a database of about 500 MB. */
@@ -18,7 +18,7 @@ const keys = 100_000;
 const valueBytes = 4000;
 
 export async function run([rounds = '5', times = '1']: readonly string[]): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
+  const folder = temporaryFolder();
   const [backup, ours, theirs] = ['backup.db', 'ours.db', 'theirs'].map(name => join(folder, name)) as [
     string,
     string,
@@ -46,6 +46,5 @@ export async function run([rounds = '5', times = '1']: readonly string[]): Promi
     });
   } finally {
     await etcd.stop();
-    await rm(folder, { recursive: true, force: true });
   }
 }

@@ -5,38 +5,32 @@
  *   npm run bench -- snapshot [a snapshot to use instead]
  */
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { findEtcd, startEtcd } from '../../support/etcd';
 import { compare, inOwnProcess } from '../../support/sideBySide';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { loadKeys } from './loadKeys';
 
 const keys = 1_000_000;
 
 export async function run([file]: readonly string[] = []): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-bench-'));
-  try {
-    const path = file ?? (await makeSnapshot(join(folder, 'bench.db')));
-    const { etcdutl } = await findEtcd('3.5');
-    if (etcdutl === undefined) {
-      throw new Error('There is no etcdutl to compare with');
-    }
-    const reading = (work: string) => (build: string) =>
-      inOwnProcess(join(__dirname, 'readOnce.js'), build, work, path);
-    await compare({
-      bench: 'snapshot',
-      rival: { name: 'etcdutl snapshot status', run: () => promisify(execFile)(etcdutl, ['snapshot', 'status', path]) },
-      works: [
-        { name: 'file to first level', aim: { ratio: 1, levelMilliseconds: 20 }, run: reading('open') },
-        { name: 'status with digest', aim: { ratio: 0.8 }, run: reading('describe') },
-      ],
-      rounds: 9,
-    });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
+  const folder = temporaryFolder();
+  const path = file ?? (await makeSnapshot(join(folder, 'bench.db')));
+  const { etcdutl } = await findEtcd('3.5');
+  if (etcdutl === undefined) {
+    throw new Error('There is no etcdutl to compare with');
   }
+  const reading = (work: string) => (build: string) => inOwnProcess(join(__dirname, 'readOnce.js'), build, work, path);
+  await compare({
+    bench: 'snapshot',
+    rival: { name: 'etcdutl snapshot status', run: () => promisify(execFile)(etcdutl, ['snapshot', 'status', path]) },
+    works: [
+      { name: 'file to first level', aim: { ratio: 1, levelMilliseconds: 20 }, run: reading('open') },
+      { name: 'status with digest', aim: { ratio: 0.8 }, run: reading('describe') },
+    ],
+    rounds: 9,
+  });
 }
 
 async function makeSnapshot(path: string): Promise<string> {

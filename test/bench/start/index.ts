@@ -5,16 +5,16 @@
  *   npm run bench -- start [windows] --beside FOLDER
  */
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdtemp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import { compare, type Figures, timed } from '../../support/sideBySide';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { runInServer } from '../../support/vscode/serverHost';
 
 export async function run([windows = '7']: readonly string[]): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-start-'));
+  const directory = temporaryFolder();
   const etcd = await startDemoEtcd(directory);
   const args = ['--endpoints', etcd.endpoints.join(), 'get', '/registry/deployments/shop/web'];
   const get = (build: string) =>
@@ -25,7 +25,6 @@ export async function run([windows = '7']: readonly string[]): Promise<void> {
     await compare({ bench: 'start', rounds: Number(windows), works: [activation] });
   } finally {
     await etcd.stop();
-    await rm(directory, { recursive: true, force: true, maxRetries: 10 });
   }
 }
 

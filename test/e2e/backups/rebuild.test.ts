@@ -1,10 +1,10 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
 import { type DeadMember, recordDeadMember } from '../../support/etcd/deadMember';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterPath, enterText, pick, runCommand } from '../support/quickInput';
@@ -15,12 +15,11 @@ describe('a member whose database is corrupted', () => {
   let member: DeadMember;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-rebuild-'));
+    folder = temporaryFolder();
     member = await recordDeadMember(folder, { requests: 'registry', isPurged: true, count: 60 });
     const database = join(member.directory, 'member/snap/db');
     await writeFile(database, withoutPagesOf('/registry/configmaps/large/2\x10', await readFile(database)));
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   const workbench = useWorkbench();
   const panel = () => panelPage(workbench().page);

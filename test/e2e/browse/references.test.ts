@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { activeEditor, waitForActiveTab, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { withWideSideBar } from '../support/pictures';
@@ -42,7 +40,7 @@ describe('from a pod to what it depends on', () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-references-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
     await putGadgets(2);
@@ -51,7 +49,6 @@ describe('from a pod to what it depends on', () => {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
   // Hooks run in this order: the window is told of the cluster above.
   const workbench = useWorkbench(() => ({

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { useWorkbench } from '../support/journey';
 import { dialog, dialogText, notificationTexts, pressDialogButton } from '../support/messages';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -17,14 +17,13 @@ describe('the form of a connection', function () {
   let etcd: RunningEtcd;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-connections-'));
+    folder = temporaryFolder();
     etcd = await startEtcd({ members: 3, tls: 'server', auth: { rootPassword: password } });
     await writeFile(join(folder, 'ca.crt'), etcd.certificates?.ca ?? '');
     await writeFile(join(folder, 'other.crt'), etcd.certificates?.otherCa ?? '');
   });
   after(async () => {
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   const workbench = useWorkbench(() => {

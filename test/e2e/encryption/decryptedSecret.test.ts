@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { acceptInput, quickInput } from '../support/quickInput';
@@ -19,13 +19,12 @@ describe('reading an encrypted Secret', () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-decrypt-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     await writeFile(join(directory, 'encryption.yaml'), gunzipSync(readFileSync(compressed)), { mode: 0o600 });
   });
   after(async () => {
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const workbench = useWorkbench(() => ({

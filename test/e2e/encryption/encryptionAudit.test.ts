@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -11,6 +11,7 @@ import { storedKeys } from '../../support/kubernetesA';
 import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { assertAccessible } from '../support/accessibility';
 import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
@@ -28,14 +29,13 @@ describe('proving encryption at rest', () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     proxy = await startTcpProxy(etcd.members[0]?.port ?? 0);
   });
   after(async () => {
     await proxy?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const workbench = useWorkbench(() => ({

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
@@ -13,6 +12,7 @@ import { rolloutStage } from '../../../src/core/encryption/keyUse';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -40,7 +40,7 @@ describe('rotating an encryption key', () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-rollout-'));
+    directory = temporaryFolder();
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
     await writeFile(file('old.yaml'), createEncryptionConfiguration({ provider: 'aescbc', keyName: 'old' }).text);
@@ -52,7 +52,6 @@ describe('rotating an encryption key', () => {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const workbench = useWorkbench(() => ({

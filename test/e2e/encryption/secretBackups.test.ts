@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { backupsBeside } from '../../support/vscode/backups';
 import { activeEditor, editorText, replaceLine, save, waitForDirty, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
@@ -27,14 +27,13 @@ describe('unsaved changes of Secrets', function () {
   let etcd: RunningEtcd;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-backups-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     const configuration = realConfiguration.replace('    - identity: {}\n', `    - ${firstProvider}\n`);
     await writeFile(join(directory, 'encryption.yaml'), configuration);
   });
   after(async () => {
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
   const workbench = useWorkbench(() => ({
     settings: {

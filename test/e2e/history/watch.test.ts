@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -10,6 +7,7 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { storedEvents } from '../../support/kubernetesA';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -26,14 +24,13 @@ describe('watching keys', () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-watch-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
   });
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const play = async (from: number, to: number) => {

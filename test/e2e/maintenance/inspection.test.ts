@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
@@ -80,7 +78,7 @@ describe('what a keyspace contains', () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-inspection-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
     for (const [key, object] of Object.entries({ ...leftFromEarlierReleases, ...leftovers })) {
@@ -90,7 +88,6 @@ describe('what a keyspace contains', () => {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const workbench = useWorkbench(() => ({

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { exec } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as vscode from 'vscode';
@@ -10,6 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId, settings } from '../../../src/manifest/ids';
 import { findSettingsFile } from '../../../src/vscode/agents/findSettingsFile';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { answering, closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections } from '../testConnections';
@@ -90,7 +90,7 @@ describe('agents and the command line', function () {
   });
 
   it('names the settings of the profile that has the connections of the window', async () => {
-    const user = join(await mkdtemp(join(tmpdir(), 'etcdscope-profiles-')), 'User');
+    const user = join(temporaryFolder(), 'User');
     const connections = vscode.workspace.getConfiguration(settings.section).get(settings.connections);
     const storage = join(user, 'globalStorage', extensionId);
     async function writeSettings(folder: string, entries: unknown, access = {}): Promise<string> {
@@ -102,15 +102,11 @@ describe('agents and the command line', function () {
       );
       return path;
     }
-    try {
-      await writeSettings('.', [{ id: 'writable', name: 'A different one', endpoints: ['http://127.0.0.1:1'] }]);
-      assert.equal(await findSettingsFile(storage), undefined);
-      await writeSettings('profiles/a', connections, { writable: true });
-      const own = await writeSettings('profiles/b', connections);
-      assert.equal(await findSettingsFile(storage), own);
-    } finally {
-      await rm(dirname(user), { recursive: true });
-    }
+    await writeSettings('.', [{ id: 'writable', name: 'A different one', endpoints: ['http://127.0.0.1:1'] }]);
+    assert.equal(await findSettingsFile(storage), undefined);
+    await writeSettings('profiles/a', connections, { writable: true });
+    const own = await writeSettings('profiles/b', connections);
+    assert.equal(await findSettingsFile(storage), own);
   });
 
   it('prepares the entry of the MCP server as a document that the user saves', async () => {

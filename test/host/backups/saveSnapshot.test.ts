@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -9,6 +8,7 @@ import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -26,13 +26,12 @@ describe('Save Snapshot', function () {
       skip(this, 'dialogs can only be answered for an extension under development');
     }
     cluster = await startTestCluster();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-save-host-'));
+    folder = temporaryFolder();
   });
 
   after(async () => {
     Object.assign(vscode.window, { showQuickPick, showSaveDialog, showWarningMessage });
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   for (const name of ['backup.db', 'backup.db.gz']) {

@@ -4,7 +4,6 @@ import {
   appendFile,
   copyFile,
   mkdir,
-  mkdtemp,
   readdir,
   readFile,
   readlink,
@@ -14,7 +13,6 @@ import {
   truncate,
   writeFile,
 } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -32,6 +30,7 @@ import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { zipOf } from '../../support/zipOf';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { runAudit } from '../encryption/runAudit';
@@ -51,11 +50,10 @@ describe('snapshot files', function () {
   const opened = new Set<string>();
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-snapshot-host-'));
+    directory = temporaryFolder();
     database = gunzipSync(await readFile(packed));
     await vscode.extensions.getExtension(extensionId)?.activate();
   });
-  after(() => rm(directory, { recursive: true, force: true }));
   afterEach(async () => {
     await closeEditors();
     for (const path of opened) {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -10,6 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { settings } from '../../../src/manifest/ids';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { startEtcd } from '../../support/etcd/startEtcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { answering, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -28,7 +28,7 @@ describe('Kubernetes under its own prefix', function () {
 
   before(async () => {
     cluster = await startTestCluster();
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-prefix-host-'));
+    directory = temporaryFolder();
     const stored = { ...objects('/tenant-a'), ...objects('/tenant-b'), '/app/pods/shop/a': {} };
     for (const [key, object] of Object.entries(stored)) {
       await cluster.put(key, JSON.stringify(object));
@@ -44,7 +44,6 @@ describe('Kubernetes under its own prefix', function () {
   after(async () => {
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
     await cluster?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const namespace = () => ({ connectionId, key: bytes('/tenant-a/namespaces/shop') });

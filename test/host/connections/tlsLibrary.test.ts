@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { desktopCases } from '../../support/etcd/desktopCertificates';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { connectSoon, setConnections } from '../testConnections';
 
 describe('the TLS library of the extension host @packaged', () => {
@@ -12,12 +12,11 @@ describe('the TLS library of the extension host @packaged', () => {
   let folder: string;
   before(async () => {
     etcd = await startEtcd({ tls: 'server' });
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-tls-'));
+    folder = temporaryFolder();
   });
   after(async () => {
     await setConnections(undefined);
     await etcd.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   for (const [number, { title, issue, lacksDigitalSignature }] of desktopCases.entries()) {

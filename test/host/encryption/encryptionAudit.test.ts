@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -20,6 +20,7 @@ import type { RunningEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { closeEditors } from '../testCluster';
 import { setConnections } from '../testConnections';
@@ -38,7 +39,7 @@ describe('encryption at rest', function () {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-audit-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
     // Not disposed of: its channel is that of the extension under development, which goes on writing to it.
@@ -54,7 +55,6 @@ describe('encryption at rest', function () {
     await setConnections(undefined);
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
   afterEach(closeEditors);
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { access, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { access, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { notWrittenSentence } from '../../../src/report/notWrittenSentence';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('exporting keys to a file', function () {
@@ -17,7 +17,7 @@ describe('exporting keys to a file', function () {
 
   before(async () => {
     cluster = await startTestCluster();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-export-'));
+    folder = temporaryFolder();
     await cluster.put('/kept/a', 'value');
     await cluster.put(bytesFromText('/kept/b\0c'), 'value');
   });
@@ -30,7 +30,6 @@ describe('exporting keys to a file', function () {
       showSaveDialog,
     });
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   /** Exports the directory `/kept/`, or what is selected, and returns the first message. */

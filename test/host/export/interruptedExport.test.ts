@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { removeLeftFiles } from '../../../src/core/base/ownFiles';
 import { cleanUp } from '../../../src/vscode/shared/earlierWindows';
 import { Log } from '../../../src/vscode/shared/log';
 import { startWork } from '../../support/startWork';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('an export that was interrupted with its window', function () {
@@ -15,11 +15,10 @@ describe('an export that was interrupted with its window', function () {
   let folder: string;
   before(async () => {
     cluster = await startTestCluster();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-interrupted-'));
+    folder = temporaryFolder();
   });
   after(async () => {
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('is reported once by a later window, with the name of its file', async () => {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { RecentWrites } from '../../../src/vscode/shared/writes/recentWrites';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { pressButton } from '../shownParts';
 import {
@@ -308,7 +308,7 @@ describe('creating and deleting keys', function () {
       apiVersion: 'v1',
       metadata: { name: 'loaded', namespace: 'shop' },
     });
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-loaded-'));
+    const folder = temporaryFolder();
     const file = join(folder, 'loaded.json');
     await writeFile(file, object);
     const messages: string[] = [];
@@ -323,7 +323,6 @@ describe('creating and deleting keys', function () {
       await eventually('a message', () => messages.length > 0);
     } finally {
       Object.assign(vscode.window, { showInformationMessage, showOpenDialog });
-      await rm(folder, { recursive: true, force: true });
     }
     assert.match(
       messages.join(),

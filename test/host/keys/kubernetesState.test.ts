@@ -1,7 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -11,6 +8,7 @@ import { walkKeys } from '../../../src/core/keyspace/walkKeys';
 import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { setConnections, untilConnected } from '../testConnections';
 
 /** Two keys of the 707 hang on leases of a minute and may be gone by now (test/fixtures/kubernetes-a/README.md). */
@@ -23,7 +21,7 @@ describe("a real cluster's state", () => {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-state-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
     await setConnections([{ id: 'state', name: 'State', endpoints: etcd.endpoints, readOnly: true }]);
@@ -34,7 +32,6 @@ describe("a real cluster's state", () => {
     await setConnections(undefined);
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   it('lists all of its directories and keys', async () => {

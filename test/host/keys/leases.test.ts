@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 describe('leases, and commands for values', function () {
@@ -64,7 +64,7 @@ describe('leases, and commands for values', function () {
       store.put(bytesFromText(name), bytesFromText('same'), { expectedModRevision: 0n, lease: id });
     await put('/kept');
     await put('/session', lease);
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-import-'));
+    const folder = temporaryFolder();
     const { showOpenDialog } = original;
     try {
       const file = join(folder, 'keys.jsonl');
@@ -92,7 +92,6 @@ describe('leases, and commands for values', function () {
       assert.match(preview, /^~ \/session {2}no longer expires$/m);
     } finally {
       Object.assign(vscode.window, { showOpenDialog });
-      await rm(folder, { recursive: true, force: true });
       await store.leases.revoke(lease);
     }
   });
@@ -142,16 +141,12 @@ describe('leases, and commands for values', function () {
 
   it('saves a value to a file that only its owner can read', async () => {
     await cluster.put('/password', 'S3cr3t');
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-value-'));
-    try {
-      const file = join(directory, 'password');
-      Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
-      await run(commands.saveValue, target('/password'));
-      assert.equal(await readFile(file, 'utf8'), 'S3cr3t');
-      assert.equal((await stat(file)).mode & 0o777, 0o600);
-    } finally {
-      await rm(directory, { recursive: true, force: true });
-    }
+    const directory = temporaryFolder();
+    const file = join(directory, 'password');
+    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    await run(commands.saveValue, target('/password'));
+    assert.equal(await readFile(file, 'utf8'), 'S3cr3t');
+    assert.equal((await stat(file)).mode & 0o777, 0o600);
   });
 
   it('copies a command that etcdctl runs', async () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -10,6 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { replaceFound, searchValues } from '../search/replaceInValues';
 import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -93,7 +93,7 @@ describe('a production connection', function () {
     if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
       skip(this, 'dialogs can only be answered for an extension under development');
     }
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-production-'));
+    folder = temporaryFolder();
     await writeFile(join(folder, 'value'), 'new');
     await writeFile(join(folder, 'keys.jsonl'), '{"key":"/a/1","value":"new"}');
     cluster = await startTestCluster();
@@ -110,7 +110,6 @@ describe('a production connection', function () {
     await cluster?.stop();
     await otherEtcd?.stop();
     if (folder) {
-      await rm(folder, { recursive: true, force: true });
     }
   });
   beforeEach(() => connect());

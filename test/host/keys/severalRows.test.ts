@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -10,6 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { chooseAction, reportAfter, reportAfterFilter, showComparison } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { connectSoon, setConnections, untilConnected } from '../testConnections';
@@ -183,20 +183,16 @@ describe('several selected rows', function () {
   });
 
   it('are exported together', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-rows-'));
-    try {
-      const file = join(folder, 'keys.jsonl');
-      choosing(/^JSON Lines$/);
-      Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
-      await run(commands.exportKeys, key('/a'), key('/c'), directory('/b/'));
-      const lines = (await readFile(file, 'utf8')).trim().split('\n');
-      assert.deepEqual(
-        lines.map(line => JSON.parse(line).key),
-        ['/a', '/b/1', '/b/2', '/c'],
-      );
-    } finally {
-      await rm(folder, { recursive: true, force: true });
-    }
+    const folder = temporaryFolder();
+    const file = join(folder, 'keys.jsonl');
+    choosing(/^JSON Lines$/);
+    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    await run(commands.exportKeys, key('/a'), key('/c'), directory('/b/'));
+    const lines = (await readFile(file, 'utf8')).trim().split('\n');
+    assert.deepEqual(
+      lines.map(line => JSON.parse(line).key),
+      ['/a', '/b/1', '/b/2', '/c'],
+    );
   });
 
   it('are compared if they are two keys', async () => {
@@ -244,28 +240,24 @@ describe('several selected rows', function () {
   });
 
   it('are exported for kubectl apply together', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-rows-'));
-    try {
-      const file = join(folder, 'objects.yaml');
-      Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
-      const objects = ['one', 'two', 'three'].map(name => `/registry/configmaps/default/${name}`);
-      for (const name of objects) {
-        const metadata = { name: name.split('/').at(-1), namespace: 'default' };
-        await cluster.put(name, JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
-      }
-      const [one = '', two = ''] = objects;
-      await run(commands.exportManifests, key(one), key(two));
-      const exported = async () =>
-        [...(await readFile(file, 'utf8')).matchAll(/^ +name: (\w+)$/gm)].map(([, name]) => name);
-      assert.deepEqual(await exported(), ['one', 'two']);
-      await compareWithOther();
-      await rm(file);
-      await reportAfterFilter('two');
-      await chooseAction('More…', 'Export as YAML for kubectl apply…');
-      await eventually('the export', async () => assert.deepEqual(await exported().catch(() => []), ['two']));
-    } finally {
-      await rm(folder, { recursive: true, force: true });
+    const folder = temporaryFolder();
+    const file = join(folder, 'objects.yaml');
+    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    const objects = ['one', 'two', 'three'].map(name => `/registry/configmaps/default/${name}`);
+    for (const name of objects) {
+      const metadata = { name: name.split('/').at(-1), namespace: 'default' };
+      await cluster.put(name, JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata }));
     }
+    const [one = '', two = ''] = objects;
+    await run(commands.exportManifests, key(one), key(two));
+    const exported = async () =>
+      [...(await readFile(file, 'utf8')).matchAll(/^ +name: (\w+)$/gm)].map(([, name]) => name);
+    assert.deepEqual(await exported(), ['one', 'two']);
+    await compareWithOther();
+    await rm(file);
+    await reportAfterFilter('two');
+    await chooseAction('More…', 'Export as YAML for kubectl apply…');
+    await eventually('the export', async () => assert.deepEqual(await exported().catch(() => []), ['two']));
   });
 
   it('of a comparison are copied to the other side', async function () {

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import type { ReportView } from '../../../src/report/reportView';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -21,7 +19,7 @@ describe('inspecting a keyspace', function () {
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-inspection-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     await vscode.extensions.getExtension(extensionId)?.activate();
     await setConnections([{ id: connectionId, name: 'inspected', endpoints: etcd.endpoints }]);
@@ -31,7 +29,6 @@ describe('inspecting a keyspace', function () {
     await closeEditors();
     await setConnections(undefined);
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   it('shows what takes the space, and what has grown since @packaged', async () => {

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -11,6 +9,7 @@ import type { Connection, Connections } from '../../../src/vscode/shared/connect
 import { assertSome, eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
 import { readerSource } from '../../support/sources';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { chooseAction, pressButton, reportAfter, showComparison, shownReport } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
@@ -25,7 +24,7 @@ describe('comparing and restoring', function () {
   let lease: bigint;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-compare-host-'));
+    directory = temporaryFolder();
     cluster = await startTestCluster();
     const { store, etcd } = cluster;
     for (const name of ['kept', 'changed', 'deleted', 'raced', 'leased']) {
@@ -49,7 +48,6 @@ describe('comparing and restoring', function () {
   after(async () => {
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: snapshotId() });
     await cluster?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
   afterEach(closeEditors);
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
@@ -8,6 +7,7 @@ import { commands } from '../../../src/manifest/commands';
 import type { ReportView } from '../../../src/report/reportView';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { LogWriter, message, put } from '../../unit/core/snapshot/logWriter';
 import { pressButton, reportAfter } from '../shownParts';
 import {
@@ -37,7 +37,7 @@ describe('the write-ahead log of a member', function () {
     await cluster.store.deletePrefix(bytesFromText('/lost/'));
     const { revision } = await cluster.put('/lost/c', 'another');
     await cluster.etcd.etcdctl(['compact', String(revision)]);
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-host-'));
+    folder = temporaryFolder();
     // While the server writes to it.
     await cp(cluster.etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
     Object.assign(vscode.window, {
@@ -53,7 +53,6 @@ describe('the write-ahead log of a member', function () {
     await closeEditors();
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: connectionId() });
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('says when something was deleted that is still missing @packaged', async () => {
@@ -145,7 +144,7 @@ describe('the write-ahead log of a member', function () {
   });
 
   it('says what is uncertain in a log without its beginning, whose last write may not have been committed', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-log-end-'));
+    const directory = temporaryFolder();
     const deletion = (key: string) => message({ 1: 9, 5: message({ 1: bytesFromText(key) }) });
     const writer = new LogWriter().entry(50, message({ 1: 9, 4: put('/app/a', '1') }));
     await mkdir(join(directory, 'wal'));
@@ -163,7 +162,6 @@ describe('the write-ahead log of a member', function () {
       assert.match(JSON.stringify(view.sections), /estimates and can be far too low/);
     } finally {
       await vscode.commands.executeCommand(commands.closeSnapshot, target);
-      await rm(directory, { recursive: true, force: true });
     }
   });
 });

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -17,6 +15,7 @@ import { assertIncludes, assertSome, eventually } from '../../support/eventually
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { reportAfter, showComparison } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -210,7 +209,7 @@ describe('environments that are prefixes', function () {
   });
 
   it('can be compared with a snapshot, and taken from it', async function () {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-environments-'));
+    const folder = temporaryFolder();
     const path = join(folder, 'before.db');
     const { id: connectionId } = snapshotEntry(path, []);
     try {
@@ -222,7 +221,6 @@ describe('environments that are prefixes', function () {
       assert.ok((await contents(other, '/')).includes('/shop/web/theme blue'));
     } finally {
       await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
-      await rm(folder, { recursive: true, force: true });
     }
   });
 

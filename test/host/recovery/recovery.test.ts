@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { access, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { access, mkdtemp, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -12,6 +11,7 @@ import { temporaryParent } from '../../../src/sources/files/temporaryFolder';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { pressButton, reportAfter } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
@@ -26,7 +26,7 @@ describe('bringing back what was deleted', function () {
 
   before(async () => {
     cluster = await startTestCluster();
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-recovery-host-'));
+    directory = temporaryFolder();
     const path = join(directory, 'kubernetes.db');
     await writeFile(path, gunzipSync(await readFile(packed)));
     connectionId = snapshotEntry(path, []).id;
@@ -35,7 +35,6 @@ describe('bringing back what was deleted', function () {
   after(async () => {
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
     await cluster?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
   afterEach(closeEditors);
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { pressButton, shownReport } from '../shownParts';
 
 /**
@@ -12,7 +12,7 @@ import { pressButton, shownReport } from '../shownParts';
  * an extension under development.
  */
 export async function exportedReport(connectionId: string, format: 'Markdown' | 'JSON'): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'etcdscope-health-'));
+  const directory = temporaryFolder();
   const file = join(directory, 'report');
   const { showQuickPick, showSaveDialog } = vscode.window;
   Object.assign(vscode.window, {
@@ -31,6 +31,5 @@ export async function exportedReport(connectionId: string, format: 'Markdown' | 
   } finally {
     Object.assign(vscode.window, { showQuickPick, showSaveDialog });
     await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
-    await rm(directory, { recursive: true, force: true });
   }
 }

@@ -4,8 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -29,6 +28,7 @@ import { assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { skipOnWindows } from '../../support/windows';
 import { closeEditors, openEditor, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -203,7 +203,7 @@ describe('hostile names', function () {
 
   it('run no command from the name of a snapshot file', async function () {
     skipOnWindows(this, 'Windows has no colons in the names of files');
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-names-'));
+    const directory = temporaryFolder();
     const path = join(directory, `${hostile}.db`);
     const target = { connectionId: snapshotEntry(path, []).id };
     const open = async () => vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path));
@@ -224,7 +224,6 @@ describe('hostile names', function () {
       assertInert(rendered);
     } finally {
       await vscode.commands.executeCommand(commands.closeSnapshot, target);
-      await rm(directory, { recursive: true, force: true });
     }
   });
 
@@ -245,7 +244,7 @@ describe('hostile names', function () {
     assert.doesNotMatch(uriFromKey(target).toString(true), isLink);
   });
 
-  it('are quoted where they could pass for what etcdscope says', async () => {
+  it('are quoted where they could pass for what etcdscope says', () => {
     const value = (kind: string) => bytesFromText(JSON.stringify({ kind, data: 1 }));
     const words = 'Pod · status.phase Running → Failed\u202e';
     const described = changeWords(describeChange({ key: bytesFromText('/a'), after: value(words) }, registryPrefixes));

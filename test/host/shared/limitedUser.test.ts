@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -9,6 +8,7 @@ import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertSome, eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd, quickPickOf } from '../connections/quickInput';
 import { searchValues } from '../search/replaceInValues';
 import { answering, closeEditors, openEditor, type as typeText, untilLens, uriOf } from '../testCluster';
@@ -37,7 +37,7 @@ describe('a user with limited permissions', function () {
     await store.put(bytesFromText('/team/web/port'), bytesFromText('80'));
     await store.put(bytesFromText('/notices/today'), bytesFromText('maintenance'));
     store.close();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-limited-'));
+    folder = temporaryFolder();
     const tls = {
       caFile: join(folder, 'ca.crt'),
       certificateFile: join(folder, 'client.crt'),
@@ -53,7 +53,6 @@ describe('a user with limited permissions', function () {
     await closeEditors();
     await setConnections(undefined);
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   const selectedAfter = async (key: string) => {

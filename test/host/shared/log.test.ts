@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 /** The text of the log. VS Code has it as a document while it is visible. */
@@ -21,11 +21,10 @@ describe('the log', function () {
 
   before(async () => {
     cluster = await startTestCluster();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-host-'));
+    folder = temporaryFolder();
   });
   after(async () => {
     await cluster?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('does not contain what is in a file that was chosen by mistake', async () => {

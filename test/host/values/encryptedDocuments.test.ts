@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
@@ -19,6 +18,7 @@ import type { RunningEtcd } from '../../support/etcd';
 import { assertSome, eventually } from '../../support/eventually';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { backupsBeside } from '../../support/vscode/backups';
 import { noUnixSockets, skipOnWindows } from '../../support/windows';
 import { acceptUntilEnd } from '../connections/quickInput';
@@ -51,7 +51,7 @@ describe('documents of encrypted values', function () {
   before(async function () {
     skipOnWindows(this, noUnixSockets);
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-sealed-'));
+    directory = temporaryFolder();
     file = join(directory, 'encryption.yaml');
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
@@ -68,7 +68,6 @@ describe('documents of encrypted values', function () {
     store?.close();
     await etcd?.stop();
     if (directory) {
-      await rm(directory, { recursive: true, force: true });
     }
   });
   afterEach(closeEditors);

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
@@ -13,6 +12,7 @@ import { shellWord } from '../../../src/core/base/safeText';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const run = promisify(execFile);
 
@@ -29,13 +29,12 @@ describe('scheduled backups of a real etcd @oldEtcd', function () {
     if (process.platform !== 'linux') {
       skip(this, 'the scripts are for Linux, like the clusters that they run on');
     }
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-backups-'));
+    folder = temporaryFolder();
     etcd = await startEtcd({ tls: 'mutual' });
     await etcd.etcdctl(['put', 'key', 'value '.repeat(100)]);
   });
   after(async () => {
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
   beforeEach(async () => {
     backups = await mkdtemp(join(folder, "backups 'of' $HOME-"));

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, createHash, pbkdf2Sync, randomBytes } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import xxhash from 'xxhash-wasm';
@@ -14,6 +13,7 @@ import { type RunningEtcd, startEtcd, withEtcd } from '../../support/etcd';
 import { withMcpServer } from '../../support/mcpClient';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { type SealedValues, sealedValues } from '../../support/sealedValues';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const hour = 3_600_000;
 const secretKey = '/registry/secrets/shop/db';
@@ -78,7 +78,8 @@ describe('snapshot check @oldEtcd', function () {
   }
 
   before(async () => {
-    [etcd, sealed, folder] = await Promise.all([startEtcd(), sealedValues(), mkdtemp(join(tmpdir(), 'check-'))]);
+    folder = temporaryFolder();
+    [etcd, sealed] = await Promise.all([startEtcd(), sealedValues()]);
     store = await openEtcd({ endpoints: etcd.endpoints });
     await putNamespace('ours');
     await renewLease(hoursAgo(1));
@@ -99,7 +100,7 @@ describe('snapshot check @oldEtcd', function () {
   afterEach(async () => assert.deepEqual((await readdir(join(folder, 't'), { recursive: true })).slice(1), []));
   after(async () => {
     store.close();
-    await Promise.all([etcd.stop(), sealed.stop(), rm(folder, { recursive: true })]);
+    await Promise.all([etcd.stop(), sealed.stop()]);
   });
 
   it('passes only with all that a restore requires, and says what it could not check', async () => {

@@ -4,8 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { presentItems } from '../../../src/core/base/collections';
 import { hasCode } from '../../../src/core/base/errors';
@@ -26,6 +25,7 @@ import { fillLogFile } from '../../support/etcd/fillLogFile';
 import { postJson } from '../../support/etcd/randomRequests';
 import { startEtcd } from '../../support/etcd/startEtcd';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const copies = Number(process.env.ETCDSCOPE_DAMAGED_COPIES ?? 20);
 
@@ -94,10 +94,9 @@ function assertHonest(account: RebuildAccount, found: Keyspace, member: DeadMemb
 describe('damaged copies of a member @slow', function () {
   this.timeout(120_000 + copies * 5000);
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-damaged-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   it('takes the right number of revisions for no proof if one wrong guess can have made up for another', async () => {
     const directory = join(folder, 'guesses');

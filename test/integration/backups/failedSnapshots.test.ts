@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -20,6 +19,7 @@ import {
 } from '../../support/etcd';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const mebibyte = 1024 * 1024;
 const marker = 'original';
@@ -52,7 +52,7 @@ describe('saving a snapshot that fails', () => {
   });
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-save-'));
+    folder = temporaryFolder();
     path = join(folder, 'backup.db');
     await writeFile(path, 'an earlier backup');
   });
@@ -60,7 +60,6 @@ describe('saving a snapshot that fails', () => {
   afterEach(async () => {
     assert.deepEqual(await readdir(folder), ['backup.db']);
     assert.equal(await readFile(path, 'utf8'), 'an earlier backup');
-    await rm(folder, { recursive: true });
   });
 
   after(async () => {
@@ -117,19 +116,17 @@ describe('saving a snapshot that fails', () => {
   describe('on a disk that is full', () => {
     let disk: string;
 
-    before(async function () {
-      disk = await mkdtemp(join(tmpdir(), 'etcdscope-disk-'));
+    before(function () {
+      disk = temporaryFolder();
       try {
         execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=40m', 'tmpfs', disk], { stdio: 'ignore' });
       } catch {
-        await rm(disk, { recursive: true });
         skip(this, 'only root on Linux can create a small disk');
       }
     });
 
-    after(async () => {
+    after(() => {
       execFileSync('umount', [disk]);
-      await rm(disk, { recursive: true });
     });
 
     it('does not begin if the snapshot does not fit', async () => {
@@ -214,18 +211,17 @@ describe('saving a snapshot without a quorum', () => {
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const store = await open();
       const { revision } = await store.put(bytesFromText('/a'), bytesFromText('b'));
-      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-save-'));
+      const folder = temporaryFolder();
       await Promise.all(etcd.members.slice(1).map(member => member.kill()));
       const { status } = await saveSnapshot(store, join(folder, 'backup.db'));
       assert.deepEqual([status.revision, status.totalKey], [revision, 1]);
-      await rm(folder, { recursive: true });
     }));
 });
 
 describe('saving a snapshot of a cluster with authentication @oldEtcd', () => {
   it('requires the role root, and signs in again if the token is no longer known', () =>
     withEtcd({ auth: { rootPassword: 'r', users: [{ name: 'u', password: 'u', permissions: [] }] } }, async started => {
-      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-save-'));
+      const folder = temporaryFolder();
       const path = join(folder, 'backup.db');
       const root = await started.open({ auth: { username: 'root', password: 'r' } });
       const user = await started.open({ auth: { username: 'u', password: 'u' } });
@@ -235,6 +231,5 @@ describe('saving a snapshot of a cluster with authentication @oldEtcd', () => {
       const [member] = started.etcd.endpoints;
       assert.equal((await saveSnapshot(root, path, { member })).path, path);
       await rejectsWith(saveSnapshot(user, path, { member }), 'auth.permissionDenied', { role: 'root' });
-      await rm(folder, { recursive: true });
     }));
 });

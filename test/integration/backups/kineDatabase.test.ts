@@ -1,20 +1,19 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { runCommandLine } from '../../support/commandLine';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const fixtures = join(repositoryRoot, 'test/fixtures/programs');
 
 describe('the SQLite database of kine', () => {
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-kine-file-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   const unpacked = async (series: string, change = (bytes: Buffer) => bytes) => {
     const path = join(folder, 'state.db');

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readdir } from 'node:fs/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -10,6 +8,7 @@ import { runCommandLine } from '../../support/commandLine';
 import { type StartedEtcd, withEtcd } from '../../support/etcd';
 import { fillQuota } from '../../support/etcd/fillQuota';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const megabyte = 1_000_000;
 
@@ -22,10 +21,9 @@ interface Linked extends StartedEtcd {
 describe('a narrow link @slow @newEtcd', function () {
   this.timeout(180_000);
   let folder: string;
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-narrow-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   function withLink(bytesPerSecond: number, quota: number, test: (linked: Linked) => Promise<void>): Promise<void> {
     return withEtcd({ arguments: [`--quota-backend-bytes=${quota}`] }, async started => {

@@ -6,8 +6,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cp, mkdtemp, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { prepareBackup } from '../../../src/capabilities/diagnosis/repair/prepareData';
@@ -18,6 +17,7 @@ import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { withRestored } from '../../support/etcd/deadMember';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const fixtures = join(repositoryRoot, 'test/fixtures');
 const stores = ['gzip', 'zlib', 'lzw', 'none'];
@@ -37,11 +37,10 @@ describe('the judgment of a backup @newEtcd', function () {
   this.timeout(300_000);
   let folder: string;
   let copies = 0;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-judgment-'));
+  before(() => {
+    folder = temporaryFolder();
     execFileSync('tar', ['-xzf', join(fixtures, 'backups/gardener-stores.tar.gz'), '-C', folder]);
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   async function run(...args: readonly string[]) {
     const { code, stdout, stderr } = await runCommandLine(args, {}, folder);

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText as bytes } from '../../../src/core/base/bytes';
@@ -32,6 +31,7 @@ import {
 import { postJson } from '../../support/etcd/randomRequests';
 import { RegistryRequests } from '../../support/etcd/registryRequests';
 import { seededRandom } from '../../support/seededRandom';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('a rebuilt snapshot @newEtcd', function () {
   this.timeout(180_000);
@@ -41,10 +41,9 @@ describe('a rebuilt snapshot @newEtcd', function () {
   const newPath = (ending = '') => join(folder, `${files++}${ending}`);
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-rebuild-'));
+    folder = temporaryFolder();
     member = await recordDeadMember(newPath(), { requests: 'random', count: 80 });
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   const rebuild = async (sources: readonly string[], ...options: readonly string[]) => {
     const path = newPath('.db');

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { latin1FromBytes } from '../../../src/core/base/bytes';
 import { leaseEntry } from '../../../src/core/snapshot/internal/rebuild/writeSnapshot';
@@ -13,6 +12,7 @@ import { GatewayClient, password } from '../../support/rebuilds/gatewayClient';
 import { judgeRebuilds } from '../../support/rebuilds/judgeRebuilds';
 import { recordCluster } from '../../support/rebuilds/recordCluster';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 type Work = (client: GatewayClient) => Promise<unknown>;
 
@@ -83,10 +83,9 @@ describe('the certainty of a rebuild @newEtcd @slow', function () {
       skip(this, 'etcd 3.4 neither reports whether authentication is on nor raises revisions');
     }
   });
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-witnesses-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   const rebuildWithout = async (lost: 'snap' | 'wal', work: Work) => {
     const dataDirectory = await mkdtemp(join(folder, 'data-'));

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
@@ -12,6 +11,7 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type SaveProgress, saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import { type RunningEtcd, restoreSnapshot, startEtcd, withEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { privateFileMode } from '../../support/windows';
 
 const run = promisify(execFile);
@@ -36,11 +36,9 @@ describe('saving a snapshot @newEtcd', () => {
     await fill(store, 24);
   });
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-save-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   after(async () => {
     store?.close();

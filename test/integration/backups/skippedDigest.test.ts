@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd/withEtcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the digest of a large snapshot', () => {
   it('is not checked for one key, which the answer says, but for an export and for JSON @slow', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-digest-'));
+    const folder = temporaryFolder();
     const file = join(folder, 'large.db');
     await withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
@@ -29,6 +29,6 @@ describe('the digest of a large snapshot', () => {
         const { code, stderr } = await runCommandLine([...command.split(' '), '--snapshot', file]);
         assert.match(`${code} ${stderr}`, /^1 The snapshot is corrupted/);
       }
-    }).finally(() => rm(folder, { recursive: true }));
+    });
   });
 });

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { createServer as createHttp2Server, type ServerHttp2Session } from 'node:http2';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
@@ -16,6 +15,7 @@ import { ConnectionManager } from '../../../src/vscode/shared/connections/connec
 import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { memoryStorage } from '../../support/memoryStorage';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const key = bytesFromText('/a');
 
@@ -202,7 +202,7 @@ describe('connections to a real etcd', () => {
   it('reads certificates from their files, and says which one it cannot use', async function () {
     this.timeout(60_000);
     const secure = await startEtcd({ tls: 'mutual' });
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-connections-'));
+    const folder = temporaryFolder();
     try {
       const { certificates } = secure;
       assert.ok(certificates);
@@ -249,7 +249,6 @@ describe('connections to a real etcd', () => {
       assert.deepEqual(locked.proved, [['passphrase', passphrase]]);
       locked.manager.dispose();
     } finally {
-      await rm(folder, { recursive: true });
       await secure.stop();
     }
   });

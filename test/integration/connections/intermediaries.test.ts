@@ -1,8 +1,6 @@
 /** Real proxies and balancers before real members, as a terminal shows them. */
 
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
@@ -20,6 +18,7 @@ import {
   withEtcd,
 } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 async function answer(endpoint: string, ...args: string[]): Promise<string> {
   const { stdout, stderr } = await runCommandLine([...args, `--endpoints=${endpoint}`]);
@@ -32,10 +31,9 @@ const refusal = /a call can reach any member/;
 describe('what is between a connection and its members @slow', function () {
   this.timeout(120_000);
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-proxies-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   describe('before members that this machine reaches', () => {
     let etcd: RunningEtcd;

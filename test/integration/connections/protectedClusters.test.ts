@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { withMcpServer } from '../../support/mcpClient';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the protection of a cluster', function () {
   this.timeout(120_000);
@@ -26,14 +26,13 @@ describe('the protection of a cluster', function () {
   }
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-protection-'));
+    folder = temporaryFolder();
     [etcd, lab] = await Promise.all([startEtcd({ members: 3 }), startEtcd()]);
     [first = '', second = ''] = etcd.endpoints;
     await etcd.etcdctl(['put', '/key', 'before']);
   });
   after(async () => {
     await Promise.all([etcd?.stop(), lab?.stop()]);
-    await rm(folder, { recursive: true, force: true });
   });
 
   /** Other ways to the cluster of an entry with these marks. */

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { collectMembers } from '../../../src/core/health/collectMembers';
@@ -14,6 +13,7 @@ import { eventually } from '../../support/eventually';
 import { run } from '../../support/processes';
 import { orSkip } from '../../support/reach/debianPrograms';
 import { controllers, type LoopbackNodes, quotaBytes, startLoopbackNodes } from '../../support/reach/loopbackNodes';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const through = (...hosts: readonly string[]) => hosts.flatMap(host => ['--ssh', host]);
 const throughAll = through(...controllers);
@@ -24,12 +24,11 @@ function useNodes(options?: Parameters<typeof startLoopbackNodes>[0]) {
   let nodes: LoopbackNodes;
   let folder: string;
   before(async function () {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
+    folder = temporaryFolder();
     nodes = await orSkip(this, startLoopbackNodes(options));
   });
   after(async () => {
     await nodes?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
   const readField = async (node: string, name: string) => {
     const fields = await nodes.shell(node, 'etcdctl endpoint status -w fields');

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { hostname, tmpdir } from 'node:os';
+import { chmod, mkdir, mkdtemp, readdir, stat, symlink, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, isEtcdscopeError, isOutage } from '../../../src/core/base/errors';
@@ -41,6 +41,7 @@ import {
   startApiServerLookalike,
   startSshServer,
 } from '../../support/reach/sshServer';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const { signal } = new AbortController();
 const patient = { timeoutMilliseconds: 30_000 };
@@ -308,7 +309,7 @@ describe('a cluster behind ssh', function () {
   });
 
   it('leaves no process and no socket after 100 connections, nor after kill -9 @slow', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'left-'));
+    const folder = temporaryFolder();
     const { TMPDIR } = process.env;
     const nothingIsLeft = () =>
       eventually('all processes of the tunnels to end', async () => {
@@ -348,7 +349,6 @@ describe('a cluster behind ssh', function () {
       } else {
         Object.assign(process.env, { TMPDIR });
       }
-      await rm(folder, { recursive: true });
     }
   });
 

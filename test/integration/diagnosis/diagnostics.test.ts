@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { gatherDiagnostics } from '../../../src/sources/diagnostics';
@@ -14,6 +13,7 @@ import { startKubeApi } from '../../support/reach/kubeApi';
 import { startSshServer } from '../../support/reach/sshServer';
 import { placeTroubledNode } from '../../support/reach/troubledNode';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { filesOfCase, troubleSample } from '../../support/troubleCases';
 import { zipOf } from '../../support/zipOf';
 
@@ -24,10 +24,9 @@ describe('the diagnostic data of a diagnosis', function () {
   const removed = /cp-2 was removed from the cluster/;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-diagnostics-'));
+    folder = temporaryFolder();
     log = (await filesOfCase('case-32'))['cp-2/2.log'] ?? '';
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   it('can be an archive, a pipe, or a file that is compressed or in UTF-16', async () => {
     const files = {

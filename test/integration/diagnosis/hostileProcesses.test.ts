@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { readProfile } from '../../../src/sources/nodes/readProfile';
 import { runProbe } from '../../../src/sources/nodes/runProbe';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const unit = '[Service]\nExecStart=/usr/bin/etcd --name=member --listen-client-urls=http://127.0.0.1:2379';
 
@@ -33,15 +33,14 @@ describe('the probe of a node with other users', () => {
     if (process.platform !== 'linux') {
       skip(this, 'the probe is for Linux');
     }
-    root = await mkdtemp(join(tmpdir(), 'etcdscope-probe-'));
+    root = temporaryFolder();
     await write('bin/systemctl', `#!/bin/sh\n[ "$1" != cat ] || echo '${unit}'`);
     await addProcess(1, 'systemd', { user: 0 });
     process.env.PATH = [join(root, 'bin'), PATH].join(delimiter);
   });
-  afterEach(async () => {
+  afterEach(() => {
     process.env.PATH = PATH;
     if (root) {
-      await rm(root, { recursive: true });
     }
   });
 

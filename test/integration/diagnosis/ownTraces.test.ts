@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { listReadingCommands } from '../../support/readingCommands';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('what reading leaves in the log of a member with TLS @slow', function () {
   this.timeout(300_000);
@@ -15,7 +15,7 @@ describe('what reading leaves in the log of a member with TLS @slow', function (
 
   before(async () => {
     etcd = await startEtcd({ tls: 'mutual' });
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-traces-'));
+    folder = temporaryFolder();
     address = new URL(etcd.endpoints.join()).host;
     const { ca, client } = etcd.certificates ?? assert.fail();
     for (const [name, content] of Object.entries({ CACERT: ca, CERT: client.certificate, KEY: client.key })) {
@@ -25,7 +25,6 @@ describe('what reading leaves in the log of a member with TLS @slow', function (
   });
   after(async () => {
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   const readLog = () => etcd.members[0]?.log() ?? assert.fail();

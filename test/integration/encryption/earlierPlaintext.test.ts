@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expectationOf } from '../../../src/capabilities/encryption/audit/atRestState';
 import { verdictText } from '../../../src/capabilities/encryption/audit/auditVerdict';
@@ -13,6 +12,7 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const password = 'hunter2-of-the-old-days';
 const key = bytesFromText('/registry/secrets/shop/db');
@@ -40,14 +40,13 @@ describe('plaintext from before a Secret was encrypted @oldEtcd', function () {
   let store: EtcdStore;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-earlier-'));
+    directory = temporaryFolder();
     etcd = await startEtcd({ dataDirectory: join(directory, 'data') });
     store = await openEtcd({ endpoints: etcd.endpoints });
   });
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const audit = () => auditEncryption(store, { configuration });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText, emptyBytes, joinBytes } from '../../../src/core/base/bytes';
@@ -15,6 +14,7 @@ import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../src/core/writes/changePlan';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { skipOnWindows } from '../../support/windows';
 
 describe('exporting keys', function () {
@@ -95,24 +95,20 @@ describe('exporting keys', function () {
     }
     await store.put(bytesFromText('empty'), emptyBytes);
     const before = await contents();
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-export-'));
-    try {
-      const file = join(directory, 'keys.sh');
-      // It would overwrite the key `a`.
-      const unwritable = bytesFromText('a\0b');
-      await store.put(unwritable, bytesFromText('other'));
-      const script = await exported('script');
-      assert.match(script, /^# Left out, .*: a\\000b$/m);
-      await writeFile(file, script);
-      await store.deletePrefix(emptyBytes);
-      const path = `${dirname(etcd.binaries.etcdctl)}:${process.env.PATH}`;
-      await promisify(execFile)('bash', [file], {
-        env: { PATH: path, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: etcd.endpoints[0] },
-      });
-      assert.deepEqual(await contents(), before);
-    } finally {
-      await rm(directory, { recursive: true, force: true });
-    }
+    const directory = temporaryFolder();
+    const file = join(directory, 'keys.sh');
+    // It would overwrite the key `a`.
+    const unwritable = bytesFromText('a\0b');
+    await store.put(unwritable, bytesFromText('other'));
+    const script = await exported('script');
+    assert.match(script, /^# Left out, .*: a\\000b$/m);
+    await writeFile(file, script);
+    await store.deletePrefix(emptyBytes);
+    const path = `${dirname(etcd.binaries.etcdctl)}:${process.env.PATH}`;
+    await promisify(execFile)('bash', [file], {
+      env: { PATH: path, ETCDCTL_API: '3', ETCDCTL_ENDPOINTS: etcd.endpoints[0] },
+    });
+    assert.deepEqual(await contents(), before);
   });
 
   it('writes decoded values to read', async () => {

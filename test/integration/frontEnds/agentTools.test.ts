@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Client } from '@modelcontextprotocol/client';
@@ -23,6 +22,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { putStoredKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { seededRandom } from '../../support/seededRandom';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const fixture = (path: string) => join(repositoryRoot, 'test/fixtures', path);
 const server = (args: readonly string[]) => ({
@@ -187,7 +187,7 @@ describe('the tools for agents', function () {
   };
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-agents-'));
+    folder = temporaryFolder();
     settings = join(folder, 'settings.json');
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
@@ -197,7 +197,6 @@ describe('the tools for agents', function () {
     await Promise.all(clients.splice(0).map(client => client.close()));
     store?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('answer the questions of an incident, for a client of the current protocol and for one of 2024, and write nothing @slow', async () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
@@ -11,6 +10,7 @@ import {
 } from '../../../src/core/encryption/configurationText';
 import { type Ended, type Environment, runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 
@@ -23,10 +23,9 @@ describe('the audit in a pipeline', function () {
   this.timeout(60_000);
   let folder: string;
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-pipeline-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   it('ends with 0 if the policy is met, and 1 if it is not, for a cluster and for a snapshot', () =>
     withEtcd({}, async ({ etcd, open }) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,6 +20,7 @@ import { openFileSource } from '../../../src/sources/openFileSource';
 import { startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { runToAnswer } from '../../support/runInTest';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { troubleSample } from '../../support/troubleCases';
 
 // The bundle, which has nothing but Node's own modules outside.
@@ -89,8 +90,7 @@ describe('the capabilities, without VS Code', () => {
   const undo: (() => unknown)[] = [];
 
   before(async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-capabilities-'));
-    undo.push(() => rm(folder, { recursive: true }));
+    const folder = temporaryFolder();
     undo.push(() => rm(savedFile, { force: true }));
     const etcd = await startEtcd();
     undo.push(() => etcd.stop());

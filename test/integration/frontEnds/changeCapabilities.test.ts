@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
 import { type ClusterChange, changeReport } from '../../../src/capabilities/clusterChange';
@@ -24,6 +23,7 @@ import { startEtcd } from '../../support/etcd';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { runToResult } from '../../support/runInTest';
 import { sourceOver } from '../../support/sources';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the capabilities that change keys, without VS Code', () => {
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
@@ -32,7 +32,7 @@ describe('the capabilities that change keys, without VS Code', () => {
   const configuration = { id: 'lab', name: 'lab', endpoints: [] };
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-changes-'));
+    folder = temporaryFolder();
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
   });
@@ -40,7 +40,6 @@ describe('the capabilities that change keys, without VS Code', () => {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true });
   });
 
   const revision = async () => (await store.range({ key: bytes('/'), countOnly: true })).revision;

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, cp, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { chmod, cp, mkdtemp, readdir, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -28,6 +27,7 @@ import { putStoredKeys, truthFiles } from '../../support/kubernetesA';
 import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { runToAnswer } from '../../support/runInTest';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`);
 const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -43,7 +43,7 @@ describe('the command line', function () {
   const stored = async (key: string) => (await readKey(store, bytesFromText(key)))?.value;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-command-line-'));
+    folder = temporaryFolder();
     etcd = await startEtcd();
     const [endpoint = ''] = etcd.endpoints;
     variables = { ETCDCTL_ENDPOINTS: endpoint };
@@ -53,7 +53,6 @@ describe('the command line', function () {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('prints an object as the API server returns it', async () => {

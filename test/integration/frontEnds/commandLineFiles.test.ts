@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, openSync } from 'node:fs';
-import { cp, lstat, mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, lstat, mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   commandLinePath,
@@ -18,6 +17,7 @@ import { eventually } from '../../support/eventually';
 import { withMcpServer } from '../../support/mcpClient';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { skipOnWindows } from '../../support/windows';
 
 describe('the files of the command line', function () {
@@ -30,7 +30,7 @@ describe('the files of the command line', function () {
   const count = async (prefix: string) => JSON.parse((await run('list', prefix, '-o', 'json')).stdout).count;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-files-'));
+    folder = temporaryFolder();
     etcd = await startEtcd();
     variables = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), HOME: folder, USERPROFILE: folder, TMPDIR: folder };
     await etcd.etcdctl(['put', '/key', 'first']);
@@ -38,7 +38,6 @@ describe('the files of the command line', function () {
   });
   after(async () => {
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('replace no link, no pipe and no input', async function () {

@@ -5,8 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { examples } from '../../../src/cli/help';
 import { keyText } from '../../../src/core/keyspace/keyText';
@@ -14,6 +13,7 @@ import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { type StoredKey, storedKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { troubleSample } from '../../support/troubleCases';
 
 const names = [...examples.keys()];
@@ -63,7 +63,7 @@ describe('the commands in the documentation', () => {
 
   it('work @slow', async function () {
     this.timeout(600_000);
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-documented-'));
+    const folder = temporaryFolder();
     const at = (name: string) => join(folder, name);
     const failures: string[] = [];
     await withEtcd({}, async ({ etcd, open }) => {
@@ -112,7 +112,7 @@ describe('the commands in the documentation', () => {
           failures.push(`${page}: ${line}: ${code} ${stderr}`);
         }
       }
-    }).finally(() => rm(folder, { recursive: true }));
+    });
     assert.deepEqual(failures, []);
   });
 });

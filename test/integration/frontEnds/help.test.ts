@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { capabilities, capabilityNames } from '../../../src/capabilities';
 import { examples } from '../../../src/cli/help';
@@ -10,6 +9,7 @@ import { ended, runCommandLine, startCommandLine } from '../../support/commandLi
 import { startEtcd } from '../../support/etcd/startEtcd';
 import { putStoredKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { troubleSample } from '../../support/troubleCases';
 
 describe('the help of the command line', () => {
@@ -26,7 +26,7 @@ describe('the help of the command line', () => {
 
   it('has examples that work, and whose JSON has no times as numbers @slow', async function () {
     this.timeout(600_000);
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-examples-'));
+    const folder = temporaryFolder();
     const etcd = await startEtcd({ members: 3 });
     const variables = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), ETCDSCOPE_NEW_PASSWORD: 'a-password' };
     const run = (...words: readonly string[]) => runCommandLine(words, variables, folder);
@@ -72,7 +72,6 @@ describe('the help of the command line', () => {
       assert.deepEqual(failures, []);
     } finally {
       await etcd.stop();
-      await rm(folder, { recursive: true });
     }
   });
 });

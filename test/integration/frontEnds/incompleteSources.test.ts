@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CapabilityName, capabilities, capabilityNames } from '../../../src/capabilities';
 import { bytesFromText as bytes } from '../../../src/core/base/bytes';
@@ -14,6 +13,7 @@ import { fillLogFile } from '../../support/etcd/fillLogFile';
 import { withMcpServer } from '../../support/mcpClient';
 import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const recent = '/registry/configmaps/shop/recent';
@@ -50,7 +50,7 @@ describe('an answer from an incomplete source', function () {
   const path = (name: string) => join(folder, name);
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-incomplete-'));
+    folder = temporaryFolder();
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
     const [endpoint = ''] = etcd.endpoints;
@@ -81,7 +81,6 @@ describe('an answer from an incomplete source', function () {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   /**

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedSnapshot } from '../../support/kubectlTables';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the command line in the place of etcdctl', function () {
   this.timeout(120_000);
@@ -99,18 +99,14 @@ describe('the command line in the place of etcdctl', function () {
   it('takes DER and a server name, and never skips the verification', async () => {
     etcd = await startEtcd({ tls: 'mutual', serverCertificate: ({ wrongHostServer }) => wrongHostServer });
     const { ca, client } = etcd.certificates ?? assert.fail();
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-der-'));
-    try {
-      await writeFile(join(folder, 'cacert'), new X509Certificate(ca).raw);
-      await writeFile(join(folder, 'cert'), new X509Certificate(client.certificate).raw);
-      await writeFile(join(folder, 'key'), createPrivateKey(client.key).export({ format: 'der', type: 'pkcs8' }));
-      const command = `lease list ${['cacert', 'cert', 'key'].map(name => `--${name}=${join(folder, name)}`).join(' ')}`;
-      assert.match(await run(command), /--tls-server-name.*exit 2$/s);
-      assert.match(await run(`${command} --insecure-skip-tls-verify`), /always verifies.*exit 2$/s);
-      assert.match(await run(`${command} --tls-server-name elsewhere.example`), /exit 0$/);
-    } finally {
-      await rm(folder, { recursive: true });
-    }
+    const folder = temporaryFolder();
+    await writeFile(join(folder, 'cacert'), new X509Certificate(ca).raw);
+    await writeFile(join(folder, 'cert'), new X509Certificate(client.certificate).raw);
+    await writeFile(join(folder, 'key'), createPrivateKey(client.key).export({ format: 'der', type: 'pkcs8' }));
+    const command = `lease list ${['cacert', 'cert', 'key'].map(name => `--${name}=${join(folder, name)}`).join(' ')}`;
+    assert.match(await run(command), /--tls-server-name.*exit 2$/s);
+    assert.match(await run(`${command} --insecure-skip-tls-verify`), /always verifies.*exit 2$/s);
+    assert.match(await run(`${command} --tls-server-name elsewhere.example`), /exit 0$/);
   });
 
   it('deletes users and roles, unless that locks the user out', async () => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import type { CheckId } from '../../../src/core/health/checkHealth';
@@ -11,6 +10,7 @@ import { freePorts } from '../../support/etcd/freePorts';
 import { startGuarded } from '../../support/etcd/guardedProcess';
 import type { StartEtcdOptions } from '../../support/etcd/startEtcd';
 import { openSoon, withEtcd } from '../../support/etcd/withEtcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('what peers and other clients depend on @slow', () => {
   const checkOf = async (store: EtcdStore, wanted: CheckId) => {
@@ -37,7 +37,7 @@ describe('what peers and other clients depend on @slow', () => {
 
   it('includes the peer certificate, also of a different authority', async () => {
     const { ca, server, expiredServer, wrongHostServer } = makeCertificates();
-    const folder = await mkdtemp(join(tmpdir(), 'peer-'));
+    const folder = temporaryFolder();
     const use = ({ certificate, key }: CertificateAndKey) => writeFile(join(folder, 'peer.pem'), certificate + key);
     await Promise.all([use(server), writeFile(join(folder, 'ca.pem'), ca)]);
     const [clientPort, peerPort] = await freePorts(2);
@@ -63,7 +63,6 @@ describe('what peers and other clients depend on @slow', () => {
     } finally {
       store?.close();
       await member.kill();
-      await rm(folder, { recursive: true, force: true });
     }
   });
 });

@@ -2,8 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, open as openFile, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { open as openFile, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -50,6 +49,7 @@ import { startGuarded } from '../../support/etcd/guardedProcess';
 import { onceConnected } from '../../support/etcd/startEtcd';
 import { openSoon } from '../../support/etcd/withEtcd';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const wording = { connections: { all: [] } };
 
@@ -116,10 +116,9 @@ describe('a situation from a public report', function () {
   this.timeout(120_000);
   let folder: string;
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-reports-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   it('kubernetes-sigs/cluster-api#5509: a member that never started blocks the upgrade @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {

@@ -1,7 +1,5 @@
 /** Situations from public issue trackers in which the data is fine, and a quota, a user or a certificate is not. */
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
 import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/freeSpaceView';
@@ -17,6 +15,7 @@ import { fillQuota, findEtcd, freePorts, withEtcd } from '../../support/etcd';
 import { startGuarded } from '../../support/etcd/guardedProcess';
 import { openSoon } from '../../support/etcd/withEtcd';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const wording = { connections: { all: [] } };
 const mebibyte = 1024 ** 2;
@@ -47,7 +46,7 @@ describe('a public report about a quota, a user or a certificate', function () {
   this.timeout(120_000);
 
   it('kubernetes-retired/etcdadm#383, bitnami/charts#18073: one member has a smaller quota, which is then raised @slow', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-quotas-'));
+    const folder = temporaryFolder();
     const { etcd } = await findEtcd('3.5');
     const urls = (await freePorts(4)).map(port => `http://127.0.0.1:${port}`);
     const start = (index: number, quota: number) =>
@@ -86,7 +85,6 @@ describe('a public report about a quota, a user or a certificate', function () {
     } finally {
       store?.close();
       await Promise.all(servers.map(server => server.kill()));
-      await rm(folder, { recursive: true, force: true });
     }
   });
 

@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { blameCapability } from '../../../src/capabilities/history/blame/blameCapability';
 import { lastWriteText } from '../../../src/capabilities/history/shared/blameTexts';
@@ -15,6 +13,7 @@ import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 import { runToResult } from '../../support/runInTest';
 import { sourceOver } from '../../support/sources';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const key = '/registry/example.com/apps/shop/web';
 const time = (minute: number) => `2020-01-01T00:0${minute}:00Z`;
@@ -58,8 +57,7 @@ describe('blame', () => {
     return { store, put, source };
   }
   async function backupOf(store: EtcdStore): Promise<Source> {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-blame-'));
-    undo.push(() => rm(folder, { recursive: true }));
+    const folder = temporaryFolder();
     const reader = await openSnapshot((await saveSnapshot(store, join(folder, 'backup.db'))).path);
     undo.push(() => reader.close());
     return sourceOver(reader, { id: 'backup', name: 'backup', endpoints: [] });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keyHistory } from '../../../src/capabilities/history/keyHistory';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -8,6 +7,7 @@ import { openWriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const key = bytesFromText('/app/flag');
 const kubeSystem = bytesFromText('/registry/namespaces/kube-system');
@@ -32,7 +32,7 @@ describe('the history of a key in several sources', function () {
           bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { color } })),
         );
       };
-      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-joined-'));
+      const folder = temporaryFolder();
       const backup = join(folder, 'backup.db');
       await store.put(kubeSystem, namespace('one'));
       await write('helm', 'red');
@@ -51,7 +51,6 @@ describe('the history of a key in several sources', function () {
       assert.match(await history('--from', backup), /does not have the key/);
       await write('helm', 'red');
       const recreated = await history('--from', backup);
-      await rm(folder, { recursive: true, force: true });
       assert.match(deleted, /If the key was deleted, a backup/);
       assert.match(recreated, /If the key existed before this creation/);
       assert.match(recreated, /deleted and created again/);
@@ -91,7 +90,7 @@ describe('the history of a key in several sources', function () {
         await store.put(key, bytesFromText(value));
       }
       await etcd.etcdctl(['compact', '5']);
-      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-joined-'));
+      const folder = temporaryFolder();
       await cp(etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
       const log = await openWriteAheadLog(folder);
       const named = (id: string) => ({ id, name: id, endpoints: [] });
@@ -104,6 +103,5 @@ describe('the history of a key in several sources', function () {
       await store.put(kubeSystem, namespace('two'));
       assert.deepEqual(await sources(), ['5 cluster']);
       await log.close();
-      await rm(folder, { recursive: true, force: true });
     }));
 });

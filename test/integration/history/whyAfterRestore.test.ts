@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Etcd3, type Watcher } from 'etcd3';
 import { runCommandLine } from '../../support/commandLine';
 import { withRestored } from '../../support/etcd/deadMember';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 /** An API server watches each of its resources. */
 const watchesOfApiServer = 50;
@@ -15,10 +15,9 @@ describe('why, after a restore that has not raised the revision', function () {
   this.timeout(120_000);
   let folder: string;
 
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true }));
 
   it('names the restore only while clients watch the cluster', async () => {
     const snapshot = join(folder, 'snapshot.db');

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { removeLeftFiles, removeLeftFolders } from '../../../src/core/base/ownFiles';
@@ -19,6 +18,7 @@ import { eventually } from '../../support/eventually';
 import type { WorkName } from '../../support/interruptedWork';
 import { endWithThisProcess } from '../../support/processes';
 import { type StartedWork, startWork } from '../../support/startWork';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('what a killed process has left', function () {
   this.timeout(60_000);
@@ -39,14 +39,13 @@ describe('what a killed process has left', function () {
     await etcd?.stop();
   });
   beforeEach(async () => {
-    home = await mkdtemp(join(tmpdir(), 'etcdscope-home-'));
+    home = temporaryFolder();
     await mkdir(join(home, 'target'));
   });
   afterEach(async () => {
     for (const { kill } of processes.splice(0)) {
       await kill();
     }
-    await rm(home, { recursive: true, force: true });
   });
 
   const notes = (name: string) => join(home, '.cache/etcdscope', name);

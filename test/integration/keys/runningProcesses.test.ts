@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText as bytes } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
@@ -9,6 +7,7 @@ import { planChanges } from '../../../src/core/writes/changePlan';
 import { undoChanges } from '../../../src/core/writes/undo';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('keys of running processes', function () {
   this.timeout(120_000);
@@ -18,12 +17,11 @@ describe('keys of running processes', function () {
   const config = '/service/pg/config';
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-processes-'));
+    folder = temporaryFolder();
     etcd = await startEtcd();
   });
   after(async () => {
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   async function run(...args: readonly string[]) {

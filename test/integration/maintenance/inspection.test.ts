@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { equalBytes } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -14,6 +12,7 @@ import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { openSnapshot, type SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
 import { startDemoEtcd, unpackDemoSnapshot } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('inspecting a snapshot and the cluster that was restored from it', () => {
   let directory: string;
@@ -22,7 +21,7 @@ describe('inspecting a snapshot and the cluster that was restored from it', () =
   let snapshot: SnapshotStore;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-inspection-'));
+    directory = temporaryFolder();
     etcd = await startDemoEtcd(directory);
     live = await openEtcd({ endpoints: etcd.endpoints });
     snapshot = await openSnapshot(await unpackDemoSnapshot(join(directory, 'copy.db')));
@@ -31,7 +30,6 @@ describe('inspecting a snapshot and the cluster that was restored from it', () =
     live?.close();
     await snapshot?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   it('gives the same leftovers: none, apart from what is encrypted', async () => {

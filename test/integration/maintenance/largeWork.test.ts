@@ -1,8 +1,7 @@
 /** Threads, skipped namespaces and a digest beside the work change no answer. Each is compared with the plain way. */
 
 import assert from 'node:assert/strict';
-import { copyFile, mkdtemp, open, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { copyFile, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
 import { whyCapability } from '../../../src/capabilities/history/whatChanged/whyCapability';
@@ -22,6 +21,7 @@ import { storedKeys } from '../../support/kubernetesA';
 import { fillLargeCluster } from '../../support/largeCluster';
 import { runToAnswer } from '../../support/runInTest';
 import { sourceOver } from '../../support/sources';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 /** These have 12,000 Pods. */
 const objects = 40_000;
@@ -65,7 +65,7 @@ describe('a large cluster @slow', function () {
         await live.put(bytesFromText(`/registry/pods/${namespace}/${name}`), value);
       }
     }
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
+    folder = temporaryFolder();
     await etcd.etcdctl(['snapshot', 'save', join(folder, 'large.db')]);
     file = (await withProcessors(4, () => openSnapshot(join(folder, 'large.db')))).result;
   });
@@ -74,7 +74,6 @@ describe('a large cluster @slow', function () {
     live?.close();
     await file?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   const readPods = (store: EtcdStore | SnapshotStore, directory: string) =>

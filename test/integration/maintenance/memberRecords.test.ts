@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectMembers } from '../../../src/core/health/collectMembers';
 import { checkEtcdUpgrade, readMemberRecords } from '../../../src/core/operations/checkEtcdUpgrade';
 import { startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the members in the database of each member @oldEtcd', () => {
   it('are read from a snapshot of each, which is deleted, and agree in a healthy cluster', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-records-'));
+    const folder = temporaryFolder();
     const etcd = await startEtcd({ members: 3 });
     const store = await openEtcd({ endpoints: etcd.endpoints });
     try {
@@ -31,7 +30,6 @@ describe('the members in the database of each member @oldEtcd', () => {
     } finally {
       store.close();
       await etcd.stop();
-      await rm(folder, { recursive: true, force: true });
     }
   });
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreGuideCapability } from '../../../src/capabilities/backups/restoreGuide/restoreGuideCapability';
 import { saveSnapshotCapability } from '../../../src/capabilities/backups/save/saveSnapshotCapability';
@@ -27,6 +26,7 @@ import { openFileSource } from '../../../src/sources/openFileSource';
 import { applyNow } from '../../support/applyNow';
 import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { runToResult } from '../../support/runInTest';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const key = bytesFromText('/key');
 
@@ -37,14 +37,13 @@ describe('operations as capabilities', function () {
   let folder: string;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-operations-'));
+    folder = temporaryFolder();
     etcd = await startEtcd({ members: 3, quota: 16 * 1024 * 1024 });
     source = await openClusterSource({ id: 'lab', name: 'lab', endpoints: etcd.endpoints });
   });
   after(async () => {
     await source.close();
     await etcd.stop();
-    await rm(folder, { recursive: true });
   });
 
   const apply = async (change: ClusterChange, signal?: AbortSignal) =>

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { doneText } from '../../../src/capabilities/maintenance/operations/stepTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -15,6 +12,7 @@ import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core
 import { type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 /** Leaves free pages behind, so that a defragmentation is worthwhile. */
 async function fragment(store: EtcdStore): Promise<void> {
@@ -30,7 +28,7 @@ describe('a plan that is carried out on three members', function () {
   let journalFolder: string;
 
   before(async () => {
-    journalFolder = await mkdtemp(join(tmpdir(), 'etcdscope-journal-'));
+    journalFolder = temporaryFolder();
     etcd = await startEtcd({ members: 3 });
     store = await openEtcd({ endpoints: etcd.endpoints });
   });
@@ -38,7 +36,6 @@ describe('a plan that is carried out on three members', function () {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(journalFolder, { recursive: true, force: true });
   });
 
   async function planned() {

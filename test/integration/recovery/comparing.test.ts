@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
@@ -12,6 +10,7 @@ import { keyText } from '../../../src/core/keyspace/keyText';
 import { openSnapshot, type SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
 import { loadKeys } from '../../bench/snapshot/loadKeys';
 import { type RunningEtcd, restoreSnapshot, startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 /** Several pages of answers on either side. */
 const keys = 20_000;
@@ -44,7 +43,7 @@ describe('comparing real stores', function () {
   };
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-compare-'));
+    directory = temporaryFolder();
     etcd = await startEtcd();
     live = await openEtcd({ endpoints: etcd.endpoints });
     await loadKeys(etcd.endpoints[0] as string, keys);
@@ -61,7 +60,6 @@ describe('comparing real stores', function () {
     await snapshot?.close();
     live?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const changes = [

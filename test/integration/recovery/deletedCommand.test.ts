@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('etcdscope deleted', function () {
   this.timeout(60_000);
@@ -42,23 +41,19 @@ describe('etcdscope deleted', function () {
 
   it('finds in a file what the cluster has compacted', () =>
     withEtcd({}, async ({ etcd }) => {
-      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-deleted-'));
+      const folder = temporaryFolder();
       const backup = join(folder, 'backup.db');
       const run = (...words: readonly string[]) =>
         runCommandLine(['deleted', ...words, `--endpoints=${etcd.endpoints}`]);
-      try {
-        await etcd.etcdctl(['put', '/kept', '1']);
-        await etcd.etcdctl(['put', '/lost', '1']);
-        await etcd.etcdctl(['snapshot', 'save', backup]);
-        await etcd.etcdctl(['del', '/lost']);
-        await etcd.etcdctl(['compact', '4']);
-        assert.match((await run()).stdout, /Nothing that was deleted.*--from member\.tgz/s);
-        assert.match((await run('--from', backup)).stdout, /\/lost +after the file was saved +From: \S*backup\.db/);
-        const { keys } = JSON.parse((await run('--from', backup, '-o', 'json')).stdout);
-        assert.deepEqual([keys.length, keys[0].key, keys[0].revision], [1, '/lost', '3']);
-        assert.match(keys[0].from, /backup\.db$/);
-      } finally {
-        await rm(folder, { recursive: true, force: true });
-      }
+      await etcd.etcdctl(['put', '/kept', '1']);
+      await etcd.etcdctl(['put', '/lost', '1']);
+      await etcd.etcdctl(['snapshot', 'save', backup]);
+      await etcd.etcdctl(['del', '/lost']);
+      await etcd.etcdctl(['compact', '4']);
+      assert.match((await run()).stdout, /Nothing that was deleted.*--from member\.tgz/s);
+      assert.match((await run('--from', backup)).stdout, /\/lost +after the file was saved +From: \S*backup\.db/);
+      const { keys } = JSON.parse((await run('--from', backup, '-o', 'json')).stdout);
+      assert.deepEqual([keys.length, keys[0].key, keys[0].revision], [1, '/lost', '3']);
+      assert.match(keys[0].from, /backup\.db$/);
     }));
 });

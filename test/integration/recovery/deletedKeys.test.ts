@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -10,6 +8,7 @@ import { deletedKeys, oldestRevision } from '../../../src/core/keyspace/liveHist
 import type { SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const bytes = bytesFromText;
 
@@ -22,12 +21,11 @@ describe('deleted keys', function () {
   before(async () => {
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-deleted-'));
+    directory = temporaryFolder();
   });
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const put = (key: string, value: string) => store.put(bytes(key), bytes(value));

@@ -1,7 +1,6 @@
 /** What real programs other than Kubernetes have left in etcd. */
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
@@ -11,6 +10,7 @@ import { openFileSource } from '../../../src/sources/openFileSource';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the keys of other programs @slow', () => {
   let etcd: RunningEtcd;
@@ -23,7 +23,7 @@ describe('the keys of other programs @slow', () => {
   const stored = async (key: string) => textFromBytes((await store.get(bytesFromText(key)))?.value ?? emptyBytes);
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'programs-'));
+    folder = temporaryFolder();
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
     for (const name of ['coredns', 'dex', 'seaweedfs', 'traefik', 'vault']) {
@@ -35,7 +35,6 @@ describe('the keys of other programs @slow', () => {
   after(async () => {
     store?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   it('refuse a value in a format that neither they nor their neighbors have', async () => {

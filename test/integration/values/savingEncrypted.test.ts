@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { gunzipSync } from 'node:zlib';
@@ -27,6 +26,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { storedKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const compressed = join(repositoryRoot, 'test/fixtures/kubernetes-a/encryption.yaml.gz');
 const form = { language: 'yaml', hideManagedFields: true } as const;
@@ -82,7 +82,7 @@ describe('documents of encrypted values', function () {
     await etcd?.stop();
   });
   beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-saving-'));
+    directory = temporaryFolder();
     file = join(directory, 'encryption.yaml');
     await writeFile(file, gunzipSync(await readFile(compressed)));
     configuration = { id: 'a', name: 'A', endpoints: etcd.endpoints, encryptionConfigurationFile: file };
@@ -105,9 +105,8 @@ describe('documents of encrypted values', function () {
     keepsKey = false;
     await store.deletePrefix(bytesFromText(''));
   });
-  afterEach(async () => {
+  afterEach(() => {
     vaults.dispose();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const configure = (fields: Partial<ConnectionConfiguration>) => {

@@ -1,8 +1,5 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { revisionAtTime } from '../../../src/capabilities/revisionTimes';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -18,6 +15,7 @@ import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const bytes = bytesFromText;
 
@@ -101,7 +99,7 @@ describe('the run of a watch on a real etcd', function () {
   });
 
   it('finds the last minutes of a real cluster by its Leases', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-watch-'));
+    const directory = temporaryFolder();
     const demo = await startDemoEtcd(directory);
     const reader = await openEtcd({ endpoints: demo.endpoints });
     try {
@@ -114,7 +112,6 @@ describe('the run of a watch on a real etcd', function () {
     } finally {
       reader.close();
       await demo.stop();
-      await rm(directory, { recursive: true, force: true });
     }
   });
 });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { type BackupFile, cronFiles, systemdFiles } from '../../../src/capabilities/backups/schedule/backupFiles';
@@ -11,6 +10,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { skipOnWindows } from '../../support/windows';
 
 const reboot = "'; reboot; $(reboot) `reboot` %n \\";
@@ -101,23 +101,16 @@ describe('the systemd units for backups', () => {
     if (spawnSync('systemd-analyze', ['--version']).status !== 0) {
       skip(this, 'there is no systemd-analyze');
     }
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-units-'));
-    try {
-      const [, service, timer] = systemdFiles(plan);
-      assert.ok(service && timer);
-      // The script is not installed here.
-      await writeFile(
-        join(folder, 'etcd-backup.service'),
-        service.text.replace(/^ExecStart=.*$/m, 'ExecStart=/bin/sh'),
-      );
-      await writeFile(join(folder, 'etcd-backup.timer'), timer.text);
-      const { status, stderr } = spawnSync('systemd-analyze', ['verify', join(folder, 'etcd-backup.timer')], {
-        encoding: 'utf8',
-      });
-      assert.deepEqual([status, stderr], [0, '']);
-    } finally {
-      await rm(folder, { recursive: true, force: true });
-    }
+    const folder = temporaryFolder();
+    const [, service, timer] = systemdFiles(plan);
+    assert.ok(service && timer);
+    // The script is not installed here.
+    await writeFile(join(folder, 'etcd-backup.service'), service.text.replace(/^ExecStart=.*$/m, 'ExecStart=/bin/sh'));
+    await writeFile(join(folder, 'etcd-backup.timer'), timer.text);
+    const { status, stderr } = spawnSync('systemd-analyze', ['verify', join(folder, 'etcd-backup.timer')], {
+      encoding: 'utf8',
+    });
+    assert.deepEqual([status, stderr], [0, '']);
   });
 });
 

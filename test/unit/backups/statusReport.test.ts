@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { statusReport } from '../../../src/capabilities/backups/status/statusReport';
@@ -9,6 +8,7 @@ import { describeSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import type { SnapshotDescription } from '../../../src/core/snapshot/snapshotDescription';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const subject = { name: 'snapshot.db', path: '/backups/snapshot.db', isChanged: false };
@@ -17,11 +17,10 @@ describe('the status of a snapshot in words', () => {
   let description: SnapshotDescription;
 
   before(async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-status-'));
+    const directory = temporaryFolder();
     const path = join(directory, 'snapshot.db');
     await writeFile(path, gunzipSync(readFileSync(packed)));
     description = await describeSnapshot(path);
-    await rm(directory, { recursive: true });
   });
 
   const textOf = (changes: Partial<SnapshotDescription> = {}, isChanged = false) =>

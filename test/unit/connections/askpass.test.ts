@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type SshQuestion, serveQuestions } from '../../../src/sources/tunnels/askpass';
 import { writeAskpass } from '../../../src/sources/tunnels/askpassProgram';
 import { run } from '../../support/processes';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('the askpass program for OpenSSH for Windows', () => {
   it('passes any question as text, and gets an answer only with the token', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-'));
+    const folder = temporaryFolder();
     const ask = async ({ text }: SshQuestion) => `answer to ${text}`;
     const server = await serveQuestions(folder, 'node', { ask, answers: new Map() }, assert.fail);
     try {
@@ -26,7 +24,6 @@ describe('the askpass program for OpenSSH for Windows', () => {
       );
     } finally {
       server.close();
-      await rm(folder, { recursive: true });
     }
   });
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { flagName, settingNames, variableName } from '../../../src/sources/etcdctl/settingTable';
 import { findClusters, isCommand, readCommand } from '../../../src/vscode/connections/foundClusters';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const nowhere = '/nonexistent/etcd';
 
@@ -79,10 +79,9 @@ describe('findClusters', () => {
 
   describe('on a control plane', () => {
     let folder: string;
-    beforeEach(async () => {
-      folder = await mkdtemp(join(tmpdir(), 'etcdscope-kubeadm-'));
+    beforeEach(() => {
+      folder = temporaryFolder();
     });
-    afterEach(() => rm(folder, { recursive: true }));
 
     async function put(...names: string[]): Promise<void> {
       for (const name of names) {

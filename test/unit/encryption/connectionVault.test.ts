@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConnectionVault } from '../../../src/capabilities/encryption/shared/connectionVault';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const text = (resource: string) =>
   `{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [{resources: [${resource}], providers: [{identity: {}}]}]}`;
@@ -14,7 +14,7 @@ describe('the configuration of a connection', () => {
   let now: number;
 
   beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-vault-'));
+    directory = temporaryFolder();
     file = join(directory, 'encryption.yaml');
     await writeFile(file, text('secrets'));
     now = 0;
@@ -25,9 +25,8 @@ describe('the configuration of a connection', () => {
       () => now,
     );
   });
-  afterEach(async () => {
+  afterEach(() => {
     vault.dispose();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const resource = async (isForMany: boolean) => (await vault.configuration(isForMany))?.entries[0]?.resources[0];

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { findConfigurations } from '../../../src/vscode/shared/atRest/foundConfigurations';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('finding an EncryptionConfiguration', () => {
   let root: string;
@@ -24,10 +24,9 @@ spec:
     - { name: enc, hostPath: { path: /srv/enc } }
 `;
 
-  beforeEach(async () => {
-    root = await mkdtemp(join(tmpdir(), 'etcdscope-found-'));
+  beforeEach(() => {
+    root = temporaryFolder();
   });
-  afterEach(() => rm(root, { recursive: true, force: true }));
 
   it('finds nothing on a machine that is no control plane', async () => {
     assert.deepEqual(await findConfigurations(root), []);

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readFile, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeKeyFile } from '../../../src/vscode/encryption/keyRollout/writeKeyFile';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { skipOnWindows } from '../../support/windows';
 
 describe('a file with keys', () => {
   let directory: string;
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-private-'));
+  beforeEach(() => {
+    directory = temporaryFolder();
   });
-  afterEach(() => rm(directory, { recursive: true, force: true }));
 
   it('is for its owner alone', async function () {
     skipOnWindows(this, 'Windows has no file modes');

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { commands } from '../../../src/manifest/commands';
 import { fileOfPart, inputsLoadedWith, loadedWith, readOutputs } from '../../support/builtFiles';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { readZipDirectory, type ZipEntry } from './zipDirectory';
 
 const packageFile = join(repositoryRoot, 'dist/etcdscope.vsix');
@@ -109,29 +109,25 @@ describe('the package that users install', () => {
 
   it('has a command line that runs from its own package, with nothing else', function () {
     this.timeout(60_000);
-    const folder = mkdtempSync(join(tmpdir(), 'etcdscope-package-'));
-    try {
-      const unpacked = join(folder, 'extension');
-      unpackCode(unpacked);
-      for (const name of [
-        'scripts/packageCommandLine.mjs',
-        'dist/extension.meta.json',
-        'docs/npm-package.md',
-        'LICENSE',
-      ]) {
-        cpSync(join(repositoryRoot, name), join(unpacked, name));
-      }
-      execFileSync(process.execPath, [join(unpacked, 'scripts/packageCommandLine.mjs'), join(folder, 'package')]);
-      rmSync(unpacked, { recursive: true });
-      const snapshot = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
-      const program = join(folder, 'package/bin/etcdscope.mjs');
-      assert.match(
-        execFileSync(process.execPath, [program, 'snapshot', 'status', snapshot]).toString(),
-        /The snapshot is intact/,
-      );
-    } finally {
-      rmSync(folder, { recursive: true });
+    const folder = temporaryFolder();
+    const unpacked = join(folder, 'extension');
+    unpackCode(unpacked);
+    for (const name of [
+      'scripts/packageCommandLine.mjs',
+      'dist/extension.meta.json',
+      'docs/npm-package.md',
+      'LICENSE',
+    ]) {
+      cpSync(join(repositoryRoot, name), join(unpacked, name));
     }
+    execFileSync(process.execPath, [join(unpacked, 'scripts/packageCommandLine.mjs'), join(folder, 'package')]);
+    rmSync(unpacked, { recursive: true });
+    const snapshot = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
+    const program = join(folder, 'package/bin/etcdscope.mjs');
+    assert.match(
+      execFileSync(process.execPath, [program, 'snapshot', 'status', snapshot]).toString(),
+      /The snapshot is intact/,
+    );
   });
 
   it('activates in an editor that can neither import it nor resolve an import of vscode', () => {
@@ -141,14 +137,10 @@ describe('the package that users install', () => {
       importers.map(({ name }) => name),
       [],
     );
-    const folder = mkdtempSync(join(tmpdir(), 'etcdscope-package-'));
-    try {
-      unpackCode(folder);
-      const output = execFileSync(process.execPath, [join(__dirname, 'activateInFork.js'), folder]);
-      assert.ok(JSON.parse(output.toString()).includes(commands.openSnapshot));
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+    const folder = temporaryFolder();
+    unpackCode(folder);
+    const output = execFileSync(process.execPath, [join(__dirname, 'activateInFork.js'), folder]);
+    assert.ok(JSON.parse(output.toString()).includes(commands.openSnapshot));
   });
 
   it('is smaller than 8 MiB, with the samples and the translations', () => {

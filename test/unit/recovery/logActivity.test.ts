@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readLogActivity } from '../../../src/capabilities/recovery/logActivity/logActivity';
 import { logActivityView } from '../../../src/capabilities/recovery/logActivity/logActivityView';
@@ -11,6 +10,7 @@ import { delimitersFrom } from '../../../src/core/keyspace/keyPattern';
 import type { SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
 import { openWriteAheadLog, type WriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { LogWriter, message, put } from '../core/snapshot/logWriter';
 
 const start = Date.parse('2026-12-20T02:00:00Z');
@@ -53,7 +53,7 @@ class History {
 
 /** @param saved The times at which the member saved its state, by the index of the last entry. */
 async function viewOf(history: History, saved: readonly (readonly [index: number, time: number])[] = []) {
-  const folder = mkdtempSync(join(tmpdir(), 'etcdscope-timeline-'));
+  const folder = temporaryFolder();
   mkdirSync(join(folder, 'wal'));
   mkdirSync(join(folder, 'snap'));
   const segment = join(folder, 'wal', `${'0'.repeat(16)}-${'0'.repeat(16)}.wal`);
@@ -64,11 +64,7 @@ async function viewOf(history: History, saved: readonly (readonly [index: number
     writeFileSync(state, '');
     utimesSync(state, new Date(time), new Date(time));
   }
-  try {
-    return await viewOfFile(await openWriteAheadLog(folder));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  return await viewOfFile(await openWriteAheadLog(folder));
 }
 
 async function viewOfFile(file: SnapshotStore | WriteAheadLog) {

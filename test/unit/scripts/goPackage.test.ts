@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { importScript } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 interface JsonField {
   readonly name: string;
@@ -55,7 +55,7 @@ describe('the reader of Go packages', () => {
   let folder: string;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-go-'));
+    folder = temporaryFolder();
     await mkdir(join(folder, 'v1'));
     await mkdir(join(folder, 'shapes'));
     await writeFile(join(folder, 'v1/types.go'), types);
@@ -64,7 +64,6 @@ describe('the reader of Go packages', () => {
       'package shapes\n\ntype Shape struct {\n\tSides int32 `json:"sides" protobuf:"varint,1,opt,name=sides"`\n}\n',
     );
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   const read = async () => {
     const { readGoPackage } = await importScript<GoPackageModule>('schema/goPackage.mjs');

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { importScript } from '../../support/repositoryRoot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 interface ThirdPartyNoticesModule {
   thirdPartyNotices(root: string, inputs: Iterable<string>): string;
@@ -12,7 +12,7 @@ describe('the notices of bundled packages', () => {
   let root: string;
 
   before(async () => {
-    root = await mkdtemp(join(tmpdir(), 'etcdscope-notices-'));
+    root = temporaryFolder();
     const files = {
       'with/package.json': '{ "name": "with", "version": "1.2.3", "license": "MIT" }',
       'with/LICENSE.md': 'Copyright (c) Somebody\n',
@@ -32,7 +32,6 @@ describe('the notices of bundled packages', () => {
       await writeFile(file, text);
     }
   });
-  after(() => rm(root, { recursive: true, force: true }));
 
   const notices = async (...inputs: readonly string[]) => {
     const { thirdPartyNotices } = await importScript<ThirdPartyNoticesModule>('thirdPartyNotices.mjs');

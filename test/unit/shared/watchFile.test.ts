@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { appendFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { watchFile } from '../../../src/vscode/shared/watchFile';
 import { eventually } from '../../support/eventually';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 describe('a watched file', () => {
   it('is reported when it is created in new folders, changed and removed, but not while it is missing', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-watched-'));
+    const folder = temporaryFolder();
     const path = join(folder, 'shop/v1/order.proto');
     let reports = 0;
     const watcher = watchFile(path, () => reports++);
@@ -26,7 +26,6 @@ describe('a watched file', () => {
       await reported('the removal', () => rm(path));
     } finally {
       watcher.dispose();
-      await rm(folder, { recursive: true, force: true });
     }
   });
 });

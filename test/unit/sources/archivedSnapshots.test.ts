@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, gunzipSync } from 'node:zlib';
 import { findDatabase } from '../../../src/core/snapshot/findDatabase';
@@ -10,6 +9,7 @@ import { unpackArchivedSnapshot } from '../../../src/sources/files/unpackLog';
 import { rejectsWith } from '../../support/etcd/rejectsWith';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { zipOf } from '../../support/zipOf';
 
 describe('backups in archives', () => {
@@ -19,10 +19,9 @@ describe('backups in archives', () => {
   before(async () => {
     database = gunzipSync(await readFile(join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz')));
   });
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-archived-'));
+  beforeEach(() => {
+    directory = temporaryFolder();
   });
-  afterEach(() => rm(directory, { recursive: true, force: true }));
 
   const parent = () => join(directory, 'unpacked');
   const unpacked = async (bytes: Uint8Array) => {

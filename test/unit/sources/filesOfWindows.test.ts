@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { gzipSync } from 'node:zlib';
@@ -13,6 +12,7 @@ import { unpackLog } from '../../../src/sources/files/unpackLog';
 import { readTlsFiles } from '../../../src/sources/openConnection';
 import { readUserSettings } from '../../../src/sources/settings/userSettings';
 import { encodingsOfWindows } from '../../support/encodingsOfWindows';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const configuration = `apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
@@ -31,10 +31,9 @@ const readers: readonly (readonly [string, string, (path: string) => Promise<unk
 
 describe('a file that Windows PowerShell has written', () => {
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-text-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   async function write(name: string, content: Uint8Array | string): Promise<string> {
     await writeFile(join(folder, name), content);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import { type ErrorCode, type ErrorFacts, EtcdscopeError } from '../../../src/core/base/errors';
@@ -12,6 +11,7 @@ import { stepLines } from '../../../src/vscode/connections/connectionSteps';
 import { isCommand, readCommand } from '../../../src/vscode/connections/foundClusters';
 import { ConnectionSecrets } from '../../../src/vscode/shared/connections/connectionSecrets';
 import { memoryStorage } from '../../support/memoryStorage';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const endpoints = ['https://127.0.0.1:2379'];
 const tls = { source: 'ssh', caFile: '/pki/ca.crt', certificateFile: '/pki/c.crt', keyFile: '/pki/c.key' } as const;
@@ -132,7 +132,7 @@ describe('Add Connection', () => {
   });
 
   it('offers the hosts of the ssh configuration, without patterns', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-hosts-'));
+    const folder = temporaryFolder();
     const lines = ['Host cp1 cp2 # both', '  HostName 10.0.0.1', 'host=bastion\r', 'Host *.lab !cp1 -V', 'Host cp1'];
     await writeFile(join(folder, 'config'), lines.join('\n'));
     assert.deepEqual(await configuredHosts(join(folder, 'config')), ['cp1', 'cp2', 'bastion']);

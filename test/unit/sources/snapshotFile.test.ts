@@ -4,9 +4,9 @@ import { hasCode } from '../../../src/core/base/errors';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { findCorruption } from '../../../src/sources/files/snapshotFile';
 import { seededRandom } from '../../support/seededRandom';
+import { temporaryFile } from '../../support/temporaryFolder';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
 import { etcdContent, randomHistory } from '../core/snapshot/storedHistory';
-import { TemporaryFiles } from '../core/snapshot/temporaryFiles';
 
 const keys = Array.from({ length: 50 }, (_, index) => `/app/${index}`);
 const database = Buffer.from(
@@ -18,11 +18,8 @@ function withDigest(content: Buffer): Buffer {
 }
 
 describe('checking an open snapshot for corruption', () => {
-  const files = new TemporaryFiles();
-  after(() => files.remove());
-
   const corruptionOf = async (content: Buffer) => {
-    const store = await openSnapshot(files.write(content));
+    const store = await openSnapshot(temporaryFile(content));
     try {
       assert.equal(store.damage.unreadablePages, 0, 'its keys can be read');
       return await findCorruption(store, new AbortController().signal);
@@ -53,7 +50,7 @@ describe('checking an open snapshot for corruption', () => {
 
   it('stops when the file is closed', async () => {
     // Large enough for a thread.
-    const path = files.write(withDigest(Buffer.concat([database, Buffer.alloc(64 * 1024 ** 2)])));
+    const path = temporaryFile(withDigest(Buffer.concat([database, Buffer.alloc(64 * 1024 ** 2)])));
     const store = await openSnapshot(path);
     const closing = new AbortController();
     const checks = [findCorruption(store, closing.signal), findCorruption(store, closing.signal)];

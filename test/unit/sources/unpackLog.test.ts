@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Worker } from 'node:worker_threads';
@@ -11,6 +10,7 @@ import { maxHeaders } from '../../../src/core/snapshot/internal/archive/tarEntri
 import { unpackLog } from '../../../src/sources/files/unpackLog';
 import { rejectsWith } from '../../support/etcd/rejectsWith';
 import { skip } from '../../support/skip';
+import { temporaryFolder } from '../../support/temporaryFolder';
 
 const segment = '0000000000000000-0000000000000000.wal';
 const saved = '0000000000000002-0000000000000005.snap';
@@ -42,10 +42,9 @@ async function listWithPackage(bytes: Buffer): Promise<readonly string[]> {
 describe('archives of a write-ahead log', () => {
   let directory: string;
 
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-archive-'));
+  beforeEach(() => {
+    directory = temporaryFolder();
   });
-  afterEach(() => rm(directory, { recursive: true, force: true }));
 
   const unpacked = async (bytes: Uint8Array) => {
     const path = join(directory, 'member.tgz');

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
 import { readFormat } from '../../../src/core/snapshot/unpacking';
 import { type UnpackingSizes, unpackSnapshot } from '../../../src/sources/files/unpackSnapshot';
+import { temporaryFolder } from '../../support/temporaryFolder';
 import { claimPages, writeDatabase } from '../core/snapshot/databaseWriter';
 
 /** Several chunks long, and followed by a digest as the server sends it. */
@@ -17,11 +17,10 @@ describe('compressed snapshots', () => {
   let directory: string;
   let parent: string;
 
-  beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-unpack-'));
+  beforeEach(() => {
+    directory = temporaryFolder();
     parent = join(directory, 'unpacked');
   });
-  afterEach(() => rm(directory, { recursive: true, force: true }));
 
   const packedFile = async (bytes: Uint8Array): Promise<string> => {
     const path = join(directory, 'snapshot.db.gz');

@@ -1,5 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freePorts, type RunningEtcd, startEtcd } from '../../../support/etcd';
 import {
@@ -10,15 +9,15 @@ import {
   revocationList,
   validDays,
 } from '../../../support/etcd/issueCertificate';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { compareWithEtcdctl, connects, type Expectation, fails, lenient, probe } from './comparison';
 import { joinCertificates, serverCases } from './serverCertificates';
 
 describe('Certificates, compared with etcdctl', () => {
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-certificates-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true, force: true }));
 
   async function save(name: string, content: string | Buffer): Promise<string> {
     await writeFile(join(folder, name), content);

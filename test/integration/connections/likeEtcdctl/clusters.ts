@@ -1,9 +1,9 @@
 /** The clusters that the setups of a comparison connect to. */
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type RunningEtcd, type StartEtcdOptions, startEtcd } from '../../../support/etcd';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { probe } from './comparison';
 
 export interface ComparedCluster {
@@ -20,7 +20,7 @@ export interface ComparedCluster {
 /** Starts one member that has the key of the comparison. */
 export async function startCompared(options: StartEtcdOptions = {}): Promise<ComparedCluster> {
   const etcd = await startEtcd(options);
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-compared-'));
+  const folder = temporaryFolder();
   await etcd.etcdctl(['put', probe.key, probe.value]);
   if (etcd.certificates) {
     const { ca, client } = etcd.certificates;
@@ -32,7 +32,6 @@ export async function startCompared(options: StartEtcdOptions = {}): Promise<Com
   const { host: address, port } = new URL(url);
   const stop = async () => {
     await etcd.stop();
-    await rm(folder, { recursive: true, force: true });
   };
   return { etcd, port: Number(port), url, address, folder, stop };
 }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { plainEnvironment } from '../../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { makeRandomChain } from './randomChains';
 import { joinCertificates } from './serverCertificates';
 
@@ -19,11 +19,10 @@ describe('Random certificate chains @slow', () => {
   let folder: string;
   before(async () => {
     etcd = await startEtcd({ tls: 'server' });
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-chains-'));
+    folder = temporaryFolder();
   });
   after(async () => {
     await etcd.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   /** Returns Go's error, or undefined if etcdctl connects. The log of gRPC has it long before etcdctl gives up. */

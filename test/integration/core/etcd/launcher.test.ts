@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { etcdVersionUnderTest, restoreSnapshot, startEtcd } from '../../../support/etcd';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 function isAlive(pid: number): boolean {
   try {
@@ -35,21 +34,17 @@ describe('the etcd launcher @newEtcd', function () {
   });
 
   it('starts on a restored snapshot', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
-    try {
-      const source = await startEtcd();
-      const snapshot = join(folder, 'snapshot.db');
-      await source.etcdctl(['put', '/kept', 'value']);
-      await source.etcdctl(['snapshot', 'save', snapshot]);
-      await source.stop();
-      const dataDirectory = await restoreSnapshot(snapshot, { into: join(folder, 'restored') });
-      const restored = await startEtcd({ dataDirectory });
-      assert.equal(await restored.etcdctl(['get', '/kept']), '/kept\nvalue\n');
-      await restored.stop();
-      assert.equal(existsSync(dataDirectory), true);
-    } finally {
-      await rm(folder, { recursive: true });
-    }
+    const folder = temporaryFolder();
+    const source = await startEtcd();
+    const snapshot = join(folder, 'snapshot.db');
+    await source.etcdctl(['put', '/kept', 'value']);
+    await source.etcdctl(['snapshot', 'save', snapshot]);
+    await source.stop();
+    const dataDirectory = await restoreSnapshot(snapshot, { into: join(folder, 'restored') });
+    const restored = await startEtcd({ dataDirectory });
+    assert.equal(await restored.etcdctl(['get', '/kept']), '/kept\nvalue\n');
+    await restored.stop();
+    assert.equal(existsSync(dataDirectory), true);
   });
 
   it('ends its servers even when its own process is killed', async () => {
@@ -57,7 +52,7 @@ describe('the etcd launcher @newEtcd', function () {
       const { startEtcd } = require(${JSON.stringify(join(__dirname, '../../../support/etcd/index.js'))});
       startEtcd().then(etcd => console.log(etcd.members[0].pid));`;
     // Its servers' folder outlives it, so it gets a place that is removed here.
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-test-'));
+    const folder = temporaryFolder();
     const environment = { ...process.env, TMPDIR: folder };
     const parent = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'inherit'], env: environment });
     try {
@@ -71,7 +66,6 @@ describe('the etcd launcher @newEtcd', function () {
       assert.equal(isAlive(pid), false);
     } finally {
       parent.kill('SIGKILL');
-      await rm(folder, { recursive: true, maxRetries: 5 });
     }
   });
 });

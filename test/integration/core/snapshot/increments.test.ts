@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { findStore } from '../../../../src/core/snapshot/backupParts';
 import { openStore } from '../../../../src/sources/files/openStore';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 /** Writes the events of a real etcd as gardener/etcd-backup-restore does. */
 function incrementOf(events: readonly object[] | string): Buffer {
@@ -23,13 +23,12 @@ describe('incremental backups', function () {
 
   before(async () => {
     etcd = await startEtcd();
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-increments-'));
+    folder = temporaryFolder();
     parent = join(folder, 'unpacked');
     await mkdir(parent);
   });
   after(async () => {
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   const etcdctl = async (...args: string[]) => JSON.parse(await etcd.etcdctl([...args, '--write-out=json']));

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, equalBytes } from '../../../../src/core/base/bytes';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
@@ -13,6 +12,7 @@ import { fillLogFile } from '../../../support/etcd/fillLogFile';
 import { RandomRequests } from '../../../support/etcd/randomRequests';
 import { RegistryRequests } from '../../../support/etcd/registryRequests';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { compareStart, compareWithTruth, linesOf, RecordedEvents } from './recordedEvents';
 
 const writers = 4;
@@ -21,10 +21,9 @@ describe('a replayed write-ahead log @oldEtcd', function () {
   this.timeout(180_000);
   let folder: string;
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   /** While the server runs, as an operator copies it. */
   const copyOf = async (member: EtcdMember | undefined, name = 'member') => {

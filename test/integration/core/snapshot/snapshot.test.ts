@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { copyFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { copyFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
@@ -18,6 +17,7 @@ import {
 } from '../../../../src/core/snapshot/openSnapshot';
 import { findEtcd, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { writeDatabase } from '../../../unit/core/snapshot/databaseWriter';
 import { etcdContent, randomHistory } from '../../../unit/core/snapshot/storedHistory';
 
@@ -99,7 +99,7 @@ describe('snapshot files of a real etcd @oldEtcd', function () {
   let files = 0;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-snapshot-'));
+    folder = temporaryFolder();
     dataDirectory = join(folder, 'data');
     etcd = await startEtcd({ dataDirectory });
     live = await openEtcd({ endpoints: etcd.endpoints });
@@ -107,7 +107,6 @@ describe('snapshot files of a real etcd @oldEtcd', function () {
   after(async () => {
     live?.close();
     await etcd?.stop();
-    await rm(folder, { recursive: true, force: true });
   });
 
   async function saved(): Promise<string> {
@@ -288,20 +287,16 @@ describe('files of our own writer', function () {
   this.timeout(60_000);
 
   it('are what bbolt calls sound', async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-snapshot-'));
+    const folder = temporaryFolder();
     const binaries = await findEtcd('3.5');
-    try {
-      for (const pageSize of [1024, 4096, 16_384, 65_536]) {
-        for (const freelist of ['kept', 'absent'] as const) {
-          const keys = ['a', 'b/c', '\0', '\xff'];
-          const content = etcdContent(randomHistory(seededRandom(pageSize), 200, keys), 5n);
-          const path = join(folder, `${pageSize}-${freelist}.db`);
-          await writeFile(path, writeDatabase(content, { pageSize, freelist, freePages: 3, branchWidth: 9 }));
-          await assertStatus({ binaries }, path);
-        }
+    for (const pageSize of [1024, 4096, 16_384, 65_536]) {
+      for (const freelist of ['kept', 'absent'] as const) {
+        const keys = ['a', 'b/c', '\0', '\xff'];
+        const content = etcdContent(randomHistory(seededRandom(pageSize), 200, keys), 5n);
+        const path = join(folder, `${pageSize}-${freelist}.db`);
+        await writeFile(path, writeDatabase(content, { pageSize, freelist, freePages: 3, branchWidth: 9 }));
+        await assertStatus({ binaries }, path);
       }
-    } finally {
-      await rm(folder, { recursive: true, force: true });
     }
   });
 });

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
@@ -11,6 +10,7 @@ import { fillLogFile } from '../../../support/etcd/fillLogFile';
 import { RegistryRequests } from '../../../support/etcd/registryRequests';
 import { eventually } from '../../../support/eventually';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { compareWithTruth, RecordedEvents } from './recordedEvents';
 
 const everything = prefixRange(new Uint8Array(0));
@@ -22,10 +22,9 @@ const unchangedKeys = 300;
 describe('a write-ahead log with a database that does not fit', function () {
   this.timeout(180_000);
   let folder: string;
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   it(`is right with each of ${tornFiles} databases that were copied while etcd was writing @slow`, () =>
     withEtcd({}, async ({ etcd, open }) => {

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readdir, rm, truncate } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { cp, readdir, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
@@ -12,6 +11,7 @@ import {
 } from '../../../../src/core/encryption/configurationText';
 import { readLoggedPuts } from '../../../../src/core/snapshot/logFiles';
 import { withEtcd } from '../../../support/etcd';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 
@@ -19,10 +19,9 @@ describe('a copied write-ahead log', function () {
   this.timeout(60_000);
   let folder: string;
 
-  beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-log-'));
+  beforeEach(() => {
+    folder = temporaryFolder();
   });
-  afterEach(() => rm(folder, { recursive: true, force: true }));
 
   const loggedKeys = async () => {
     const keys: string[] = [];

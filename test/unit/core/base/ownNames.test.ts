@@ -1,19 +1,18 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, rm, utimes } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir, readdir, utimes } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { makeOwnFolder, noteProcess, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownFiles';
 import { skip } from '../../../support/skip';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { skipOnWindows } from '../../../support/windows';
 
 describe('folders that name their process', () => {
   let parent: string;
-  beforeEach(async () => {
-    parent = await mkdtemp(join(tmpdir(), 'etcdscope-own-'));
+  beforeEach(() => {
+    parent = temporaryFolder();
   });
-  afterEach(() => rm(parent, { recursive: true, force: true }));
 
   it('are deleted with the next window if that process has ended, or if nobody can know after a week', async () => {
     const own = basename(await makeOwnFolder(parent));

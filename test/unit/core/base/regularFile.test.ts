@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { homedir, tmpdir } from 'node:os';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readConfiguration } from '../../../../src/capabilities/encryption/shared/readConfiguration';
 import { hasCode } from '../../../../src/core/base/errors';
@@ -12,14 +12,14 @@ import { unpackSnapshot } from '../../../../src/sources/files/unpackSnapshot';
 import { readTlsFiles } from '../../../../src/sources/openConnection';
 import { findConfigurations } from '../../../../src/vscode/shared/atRest/foundConfigurations';
 import { skip } from '../../../support/skip';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { skipOnWindows } from '../../../support/windows';
 
 describe('regular files', () => {
   let directory: string;
-  before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-files-'));
+  before(() => {
+    directory = temporaryFolder();
   });
-  after(() => rm(directory, { recursive: true, force: true }));
 
   const refusedFor = (reason: string, path: string) => (error: unknown) => {
     assert.ok(hasCode(error, 'file.unreadable'), String(error));

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { symlink, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
@@ -14,6 +13,7 @@ import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
 import { type KmsPlugin, openKmsPlugin } from '../../../../src/core/etcd/openEtcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../../support/kmsPlugin';
 import { MemoryReader } from '../../../support/memoryReader';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { noUnixSockets, skipOnWindows } from '../../../support/windows';
 
 const seed = bytesFromText('a seed that is 32 bytes long, yes');
@@ -28,14 +28,13 @@ describe('a KMS v2 plugin', () => {
     skipOnWindows(this, noUnixSockets);
   });
   beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-kms-'));
+    directory = temporaryFolder();
     server = await startKmsPlugin(join(directory, 'kms.sock'));
     plugin = openKmsPlugin({ name: 'lab', socket: server.socket });
   });
   afterEach(async () => {
     plugin.close();
     await server.stop();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const fails = (reason: string) => (error: unknown) => {

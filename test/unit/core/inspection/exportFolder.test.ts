@@ -1,19 +1,18 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { exportFolder } from '../../../../src/core/inspection/exportKeys';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { privateFileMode } from '../../../support/windows';
 
 describe('exporting keys as files', () => {
   let parent: string;
-  beforeEach(async () => {
-    parent = await mkdtemp(join(tmpdir(), 'etcdscope-export-'));
+  beforeEach(() => {
+    parent = temporaryFolder();
   });
-  afterEach(() => rm(parent, { recursive: true, force: true }));
 
   const filesOf = async (folder: string) => {
     const entries = await readdir(folder, { recursive: true, withFileTypes: true });

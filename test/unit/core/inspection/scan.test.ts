@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import { emptyBytes } from '../../../../src/core/base/bytes';
@@ -13,18 +11,18 @@ import { keyText } from '../../../../src/core/keyspace/keyText';
 import { walkValues } from '../../../../src/core/keyspace/walkKeys';
 import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
 import { unpackDemoSnapshot } from '../../../support/demo/demoEtcd';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 describe('scanning a snapshot file', () => {
   let directory: string;
   let store: SnapshotStore;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-scan-'));
+    directory = temporaryFolder();
     store = await openSnapshot(await unpackDemoSnapshot(join(directory, 'snapshot.db')));
   });
   after(async () => {
     await store.close();
-    await rm(directory, { recursive: true, force: true });
   });
 
   const described = ({ key, value, ...numbers }: KeyValue) => [

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
@@ -11,6 +10,7 @@ import { readerAtRevision } from '../../../../src/core/keyspace/keyspaceReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
 import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
 import { repositoryRoot } from '../../../support/repositoryRoot';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const events = bytesFromText('/registry/events/');
@@ -20,14 +20,13 @@ describe('a reader at a revision', () => {
   let store: SnapshotStore;
 
   before(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-past-'));
+    directory = temporaryFolder();
     const path = join(directory, 'snapshot.db');
     await writeFile(path, gunzipSync(readFileSync(packed)));
     store = await openSnapshot(path);
   });
   after(async () => {
     await store?.close();
-    await rm(directory, { recursive: true });
   });
 
   it('reads then, and takes then for now', async () => {

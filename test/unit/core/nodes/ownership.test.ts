@@ -1,27 +1,25 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assumeSetup, writeCommands, writeScript } from '../../../../src/core/nodes/distributions';
 import type { NodeSetup, NodeStep } from '../../../../src/core/nodes/nodeProfile';
 import { relocateBlock } from '../../../support/relocateBlock';
 import { skip } from '../../../support/skip';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 describe('the steps on a node whose data belongs to a different user', () => {
   let folder: string;
   let node: NodeSetup;
 
-  beforeEach(async function () {
+  beforeEach(function () {
     if (process.platform !== 'linux' || process.getuid?.() !== 0) {
       skip(this, 'it requires root on Linux');
     }
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-owner-'));
+    folder = temporaryFolder();
     node = assumeSetup('other', { name: 'm', peerUrl: 'http://m:2380', dataDirectory: join(folder, 'data') });
     shell('chmod 755 .; install -d -o nobody data; mkdir -p private/member bin; echo kept >private/member/file');
   });
-  afterEach(() => folder && rm(folder, { recursive: true, force: true }));
 
   /** Returns the output, the errors and the exit code. */
   function shell(script: string): string {

@@ -1,17 +1,15 @@
 import assert from 'node:assert/strict';
-import { type FileHandle, mkdtemp, open, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { type FileHandle, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BlockWriter } from '../../../../src/core/operations/saveSnapshot';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 describe('BlockWriter', () => {
   let folder: string;
 
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-blocks-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-
-  after(() => rm(folder, { recursive: true }));
 
   /**
    * Writes chunks to a file, checks its content, and returns them with those of each call.

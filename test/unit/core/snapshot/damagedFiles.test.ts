@@ -13,9 +13,9 @@ import type { DamageReason } from '../../../../src/core/snapshot/snapshotDescrip
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFile } from '../../../support/temporaryFolder';
 import { type Content, checksum, writeDatabase } from './databaseWriter';
 import { etcdContent, message, randomHistory, revisionKey } from './storedHistory';
-import { TemporaryFiles } from './temporaryFiles';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const pageSize = 4096;
@@ -40,13 +40,10 @@ const isKeyLeaf = (database: Buffer, page: number): boolean => {
 };
 
 describe('damaged snapshot files', () => {
-  const files = new TemporaryFiles();
-  after(() => files.remove());
-
   const changed = (change: (database: Buffer) => void): string => {
     const copy = Buffer.from(whole);
     change(copy);
-    return files.write(copy);
+    return temporaryFile(copy);
   };
 
   /** Opens, and reads everything that is still there. */
@@ -70,7 +67,7 @@ describe('damaged snapshot files', () => {
     ['zeros', Buffer.alloc(100_000), 'magic'],
   ] as const) {
     it(`refuses ${name}`, async () => {
-      const path = files.write(content);
+      const path = temporaryFile(content);
       await rejectsWith(openSnapshot(path), 'snapshot.notDatabase', { path, reason });
       await rejectsWith(snapshotStatus(path), 'snapshot.notDatabase', { path, reason });
     });
@@ -81,7 +78,7 @@ describe('damaged snapshot files', () => {
     await rejectsWith(openSnapshot(missing), 'snapshot.unreadable', { path: missing, reason: 'ENOENT' });
     await rejectsWith(openSnapshot(tmpdir()), 'snapshot.unreadable', { reason: 'notAFile' });
     if (process.platform !== 'win32') {
-      const pipe = join(dirname(files.write(Buffer.alloc(0))), 'pipe');
+      const pipe = join(dirname(temporaryFile(Buffer.alloc(0))), 'pipe');
       execFileSync('mkfifo', [pipe]);
       await rejectsWith(openSnapshot(pipe), 'snapshot.unreadable', { reason: 'notAFile' });
     }
@@ -100,7 +97,7 @@ describe('damaged snapshot files', () => {
   });
 
   it('takes the other meta page when one is broken, and the newer of two', async () => {
-    const sound = await whatIsLeft(files.write(whole));
+    const sound = await whatIsLeft(temporaryFile(whole));
     for (const start of [0, pageSize]) {
       const path = changed(database => database.fill(0x5a, start + 16, start + 80));
       assert.deepEqual(await whatIsLeft(path), sound);
@@ -117,17 +114,17 @@ describe('damaged snapshot files', () => {
   it('says when there is no bucket of keys', async () => {
     const content = new Map(etcdContent(events));
     content.delete('key');
-    const path = files.write(writeDatabase(content));
+    const path = temporaryFile(writeDatabase(content));
     await rejectsWith(openSnapshot(path), 'snapshot.noKeyBucket', { path, buckets: 9, unreadablePages: 0 });
     const { status } = await describeSnapshot(path);
     assert.deepEqual([status.totalKey, status.revision], [0, 0n]);
   });
 
   it('shows what is left of a file that was cut at any page, as it once was @slow', async () => {
-    const store = await openSnapshot(files.write(whole));
+    const store = await openSnapshot(temporaryFile(whole));
     const leaves = pagesOf(whole, 2).filter(page => isKeyLeaf(whole, page));
     for (let pages = 0; pages < whole.length / pageSize; pages++) {
-      const path = files.write(whole.subarray(0, pages * pageSize));
+      const path = temporaryFile(whole.subarray(0, pages * pageSize));
       await assert.rejects(snapshotStatus(path));
       // The root, which bbolt writes last, is on the last page.
       const cut = await openSnapshot(path).catch((error: EtcdscopeError) => error.code);
@@ -151,8 +148,8 @@ describe('damaged snapshot files', () => {
 
   it('finds the keys of a real file that was cut, and none of what they are not', async () => {
     const database = gunzipSync(readFileSync(packed));
-    const store = await openSnapshot(files.write(database));
-    const cut = await openSnapshot(files.write(database.subarray(0, 2_000_000)));
+    const store = await openSnapshot(temporaryFile(database));
+    const cut = await openSnapshot(temporaryFile(database.subarray(0, 2_000_000)));
     const { keyValues, count } = await cut.range(everything);
     assert.ok(count > 300, String(count));
     assert.ok(cut.recoveredLeaves > 100, String(cut.recoveredLeaves));
@@ -187,7 +184,7 @@ describe('damaged snapshot files', () => {
         copy.writeBigUInt64LE(BigInt(database.length / pageSize + 7), start + 16 + 16);
         copy.writeBigUInt64LE(checksum(copy.subarray(start + 16, start + 72)), start + 72);
       }
-      return files.write(copy);
+      return temporaryFile(copy);
     };
     const sound = await openSnapshot(withoutRoot(() => undefined));
     assert.equal((await sound.range(everything)).count, 1);
@@ -201,7 +198,7 @@ describe('damaged snapshot files', () => {
   it('keeps all keys of the other pages when one page is unreadable', async () => {
     const leaves = pagesOf(whole, 2).filter(page => page > 20);
     const branches = pagesOf(whole, 1);
-    const sound = await whatIsLeft(files.write(whole));
+    const sound = await whatIsLeft(temporaryFile(whole));
     for (const page of [...leaves.filter((_, index) => index % 10 === 0), ...branches.slice(0, 5)]) {
       const path = changed(database => database.fill(0xff, page * pageSize, (page + 1) * pageSize));
       const { count, reasons } = await whatIsLeft(path);
@@ -254,7 +251,7 @@ describe('damaged snapshot files', () => {
     const database = Buffer.from(writeDatabase(new Map(etcdContent([])).set('key', bucket)));
     const at = database.indexOf(Buffer.from(revisionKey(4n, 0n, true), 'latin1'));
     database[at] = 0x40;
-    const store = await openSnapshot(files.write(database));
+    const store = await openSnapshot(temporaryFile(database));
     const { keyValues } = await store.range(everything);
     assert.deepEqual(
       keyValues.map(({ key }) => Buffer.from(key).toString()),
@@ -290,7 +287,7 @@ describe('damaged snapshot files', () => {
     const reasonsAfter = async (change: (page: Buffer) => void): Promise<readonly DamageReason[]> => {
       const copy = Buffer.from(database);
       change(copy.subarray(freelist * pageSize));
-      const { damage } = await describeSnapshot(files.write(copy));
+      const { damage } = await describeSnapshot(temporaryFile(copy));
       return damage.firstPages.map(({ reason }) => reason);
     };
     assert.deepEqual(await reasonsAfter(() => undefined), []);
@@ -302,8 +299,8 @@ describe('damaged snapshot files', () => {
 
   it('gets no good verdict from an audit once a part is missing', async () => {
     for (const [path, isIncomplete] of [
-      [files.write(whole), undefined],
-      [files.write(whole.subarray(0, Math.floor(whole.length / pageSize / 2) * pageSize)), true],
+      [temporaryFile(whole), undefined],
+      [temporaryFile(whole.subarray(0, Math.floor(whole.length / pageSize / 2) * pageSize)), true],
       [
         changed(database =>
           database.fill(
@@ -324,7 +321,7 @@ describe('damaged snapshot files', () => {
   });
 
   it('says when the file was written to or became shorter while it was open', async () => {
-    const path = files.write(whole);
+    const path = temporaryFile(whole);
     const store = await openSnapshot(path);
     assert.equal(await store.hasChanged(), false);
     const later = Buffer.from(whole);

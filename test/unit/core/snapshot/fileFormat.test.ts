@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ErrorFactName, EtcdscopeError } from '../../../../src/core/base/errors';
 import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
 import { formatOf } from '../../../../src/core/snapshot/unpacking';
 import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 
 /** The beginning of a file, its format, and a part of what the user reads. */
 const files: readonly (readonly [string, string, RegExp])[] = [
@@ -31,26 +31,21 @@ async function sentenceOf(path: string): Promise<string> {
 
 describe('files that are no snapshot', () => {
   it('are called by their name, with the next step', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-formats-'));
-    try {
-      for (const [start, format, sentence] of files) {
-        const bytes = Buffer.concat([Buffer.from(start, 'latin1'), Buffer.alloc(5000, format === 'zeros' ? 0 : 'x')]);
-        assert.equal(formatOf(bytes), format);
-        const path = join(directory, format);
-        await writeFile(path, bytes);
-        assert.match(await sentenceOf(path), sentence);
-      }
-    } finally {
-      await rm(directory, { recursive: true });
+    const directory = temporaryFolder();
+    for (const [start, format, sentence] of files) {
+      const bytes = Buffer.concat([Buffer.from(start, 'latin1'), Buffer.alloc(5000, format === 'zeros' ? 0 : 'x')]);
+      assert.equal(formatOf(bytes), format);
+      const path = join(directory, format);
+      await writeFile(path, bytes);
+      assert.match(await sentenceOf(path), sentence);
     }
   });
 
   it('are never called broken only because nobody knows them', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'etcdscope-formats-'));
+    const directory = temporaryFolder();
     const path = join(directory, 'backup.enc');
     await writeFile(path, Buffer.from('\x8c\x0d\x04 some cipher', 'latin1'));
     const sentence = await sentenceOf(path);
-    await rm(directory, { recursive: true });
     assert.match(sentence, /is not recognized.*If it is encrypted or packed/);
   });
 });

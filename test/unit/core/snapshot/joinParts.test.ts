@@ -6,9 +6,9 @@ import { KeyIndex } from '../../../../src/core/snapshot/internal/keyIndex/keyInd
 import type { KeyIndexData, ReadPart } from '../../../../src/core/snapshot/internal/keyIndex/keyIndexData';
 import { sortShare } from '../../../../src/core/snapshot/internal/keyIndex/sortShare';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFile } from '../../../support/temporaryFolder';
 import { writeDatabase } from './databaseWriter';
 import { etcdContent, randomHistory } from './storedHistory';
-import { TemporaryFiles } from './temporaryFiles';
 
 const pageSize = 4096;
 
@@ -38,16 +38,13 @@ function answers(data: KeyIndexData, revisions: number) {
 }
 
 describe('joinParts', () => {
-  const files = new TemporaryFiles();
-  after(() => files.remove());
-
   interface Parts {
     readonly whole: ReadPart;
     readonly halves: readonly [ReadPart, ReadPart];
   }
 
   function partsOf(bytes: Uint8Array, cut: number): Parts {
-    const file = openSync(files.write(bytes), 'r');
+    const file = openSync(temporaryFile(bytes), 'r');
     try {
       const part = (from: number, to: number) => result(buildIndexPart(file, bytes.length, { from, to }));
       return { whole: part(0, 1), halves: [part(0, cut), part(cut, 1)] };

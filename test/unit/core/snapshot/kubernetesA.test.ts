@@ -13,7 +13,7 @@ import {
 } from '../../../../src/core/snapshot/openSnapshot';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import { skip } from '../../../support/skip';
-import { TemporaryFiles } from './temporaryFiles';
+import { temporaryFile } from '../../../support/temporaryFolder';
 
 const folder = join(repositoryRoot, 'test/fixtures/kubernetes-a');
 const unpacked = (name: string): Buffer => gunzipSync(readFileSync(join(folder, name)));
@@ -41,17 +41,15 @@ const fromPrinted = (kv: PrintedKeyValue): KeyValue => ({
 const parse = (text: string): unknown => JSON.parse(text.replace(/"lease":(-?\d+)/g, '"lease":"$1"'));
 
 describe('the snapshot of a real cluster, kubernetes-a', () => {
-  const files = new TemporaryFiles();
   let path: string;
   let store: SnapshotStore;
 
   before(async () => {
-    path = files.write(unpacked('snapshot.db.gz'));
+    path = temporaryFile(unpacked('snapshot.db.gz'));
     store = await openSnapshot(path);
   });
   after(async () => {
     await store?.close();
-    files.remove();
   });
 
   it('has the status that etcdutl 3.6 prints', async () => {

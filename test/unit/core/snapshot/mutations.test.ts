@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFile } from '../../../support/temporaryFolder';
 import { writeDatabase } from './databaseWriter';
 import { runMutations } from './mutateSnapshot';
 import { etcdContent, randomHistory } from './storedHistory';
-import { TemporaryFiles } from './temporaryFiles';
 
 /** Of a small file, so that each takes a millisecond; `test/unit/core/snapshot/mutateSnapshot.ts` takes any. */
 const mutations = 10_000;
@@ -12,8 +12,6 @@ const pageSize = 1024;
 
 describe('mutated snapshot files', function () {
   this.timeout(240_000);
-  const files = new TemporaryFiles();
-  after(() => files.remove());
 
   it(`survives ${mutations} of them @slow`, async () => {
     const keys = Array.from({ length: 30 }, (_, index) => `/registry/r${index % 7}/n${index}`);
@@ -26,7 +24,7 @@ describe('mutated snapshot files', function () {
       freePages: 1,
     });
     const { sound, partial, refused, slowest, errors } = await runMutations(
-      files.write(original),
+      temporaryFile(original),
       original,
       pageSize,
       0,

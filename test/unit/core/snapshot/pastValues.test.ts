@@ -1,18 +1,15 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
+import { temporaryFile } from '../../../support/temporaryFolder';
 import { claimPages, writeDatabase } from './databaseWriter';
 import { etcdContent } from './storedHistory';
-import { TemporaryFiles } from './temporaryFiles';
 
 const pageBytes = 4096;
 const headerBytes = 16;
 const maxElements = 0xffff;
 
 describe('values that a snapshot file still has', () => {
-  const files = new TemporaryFiles();
-  after(() => files.remove());
-
   /** Took hours when each page was read with all that it claims. */
   it('are counted in time, whatever free pages claim', async function () {
     this.timeout(30_000);
@@ -33,7 +30,7 @@ describe('values that a snapshot file still has', () => {
       file.writeUInt16LE(maxElements, start + 10);
       file.writeUInt32LE(pages - id - 1, start + 12);
     }
-    const store = await openSnapshot(files.write(file));
+    const store = await openSnapshot(temporaryFile(file));
     try {
       const { stored, fragments = 0 } = await store.countPastValues({
         prefixes: [bytesFromText('/a/')],
@@ -72,7 +69,7 @@ describe('values that a snapshot file still has', () => {
       return page;
     });
     const pages = small.length / pageBytes + former.length * pagesOfKey;
-    const store = await openSnapshot(files.write(claimPages(Buffer.concat([small, ...former]), pages)));
+    const store = await openSnapshot(temporaryFile(claimPages(Buffer.concat([small, ...former]), pages)));
     try {
       const { deletions, isComplete } = await store.remnants(bytesFromText(''));
       assert.deepEqual([deletions.length, isComplete], [2, false]);

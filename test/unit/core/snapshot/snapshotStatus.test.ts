@@ -6,9 +6,9 @@ import { bytesFromText, compareBytes, concatBytes } from '../../../../src/core/b
 import { crc32c } from '../../../../src/core/base/checksums';
 import { describeSnapshot, snapshotStatus } from '../../../../src/core/snapshot/openSnapshot';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFile } from '../../../support/temporaryFolder';
 import { type Content, writeDatabase } from './databaseWriter';
 import { etcdContent, randomHistory, revisionKey } from './storedHistory';
-import { TemporaryFiles } from './temporaryFiles';
 
 const events = randomHistory(seededRandom(9), 200, ['a', 'b', 'c/d', '\0', '\xff']);
 const living = new Set<string>();
@@ -35,15 +35,12 @@ function hashOf(content: Content): number {
 }
 
 describe('snapshotStatus and describeSnapshot', () => {
-  const files = new TemporaryFiles();
-  after(() => files.remove());
-
   for (const pageSize of [1024, 4096, 8192, 16_384, 32_768, 65_536]) {
     for (const freelist of ['kept', 'absent'] as const) {
       it(`reads pages of ${pageSize} bytes, freelist ${freelist}`, async () => {
         const content = etcdContent(events, 7n);
         const database = writeDatabase(content, { pageSize, freelist, freePages: 5, branchWidth: 5 });
-        const path = files.write(database);
+        const path = temporaryFile(database);
         assert.deepEqual(await snapshotStatus(path), {
           hash: hashOf(content),
           revision: events.at(-1)?.main,
@@ -62,7 +59,7 @@ describe('snapshotStatus and describeSnapshot', () => {
     // Large enough to be read in parts, and small enough to be read in this thread.
     const keys = Array.from({ length: 500 }, (_, index) => `/${index % 7}/${index}`);
     const database = writeDatabase(etcdContent(randomHistory(seededRandom(3), 3000, keys)));
-    const path = files.write(database);
+    const path = temporaryFile(database);
     const read = async (isSequential: boolean) => {
       const { mock: reads } = mock.method(fs, 'readSync');
       const status = await snapshotStatus(path, { isSequential }).finally(() => reads.restore());
@@ -77,7 +74,7 @@ describe('snapshotStatus and describeSnapshot', () => {
   it('finds a malformed record in one pass and in two', async () => {
     const content = new Map(etcdContent(events));
     content.set('key', new Map([...(content.get('key') as Content), [revisionKey(5000n), Uint8Array.of(0x0a, 9)]]));
-    const path = files.write(writeDatabase(content));
+    const path = temporaryFile(writeDatabase(content));
     for (const isSequential of [true, false]) {
       const { damage } = await describeSnapshot(path, { isSequential });
       assert.deepEqual(
@@ -99,7 +96,7 @@ describe('snapshotStatus and describeSnapshot', () => {
     );
     const database = writeDatabase(content);
     const digest = createHash('sha256').update(database).digest();
-    const { buckets, damage, status, ...facts } = await describeSnapshot(files.write(concatBytes(database, digest)));
+    const { buckets, damage, status, ...facts } = await describeSnapshot(temporaryFile(concatBytes(database, digest)));
     assert.deepEqual(facts, {
       digest: 'right',
       extraBytes: 0,
@@ -147,8 +144,8 @@ describe('snapshotStatus and describeSnapshot', () => {
 
   it('tells a wrong digest from an absent one', async () => {
     const database = writeDatabase(etcdContent(events));
-    assert.equal((await describeSnapshot(files.write(database))).digest, 'absent');
-    const wrong = files.write(concatBytes(database, new Uint8Array(32)));
+    assert.equal((await describeSnapshot(temporaryFile(database))).digest, 'absent');
+    const wrong = temporaryFile(concatBytes(database, new Uint8Array(32)));
     assert.equal((await describeSnapshot(wrong)).digest, 'wrong');
     assert.equal((await snapshotStatus(wrong)).totalSize, database.length);
   });
@@ -157,7 +154,7 @@ describe('snapshotStatus and describeSnapshot', () => {
     const database = writeDatabase(etcdContent(events));
     const saved = concatBytes(database, createHash('sha256').update(database).digest());
     const check = async (content: Uint8Array, extra: number) => {
-      const path = files.write(concatBytes(content, new Uint8Array(extra)));
+      const path = temporaryFile(concatBytes(content, new Uint8Array(extra)));
       const { digest, extraBytes } = await describeSnapshot(path);
       return [digest, extraBytes];
     };
@@ -184,7 +181,7 @@ describe('snapshotStatus and describeSnapshot', () => {
         ['y', inner],
       ]),
     );
-    const path = files.write(writeDatabase(content, { freelist: 'kept', freePages: 2 }));
+    const path = temporaryFile(writeDatabase(content, { freelist: 'kept', freePages: 2 }));
     assert.equal((await snapshotStatus(path)).hash, hashOf(content));
     const description = await describeSnapshot(path);
     assert.equal(description.damage.unreadablePages, 0);
@@ -194,12 +191,12 @@ describe('snapshotStatus and describeSnapshot', () => {
   it('counts the entry without a key that a raised revision leaves, as etcdutl does', async () => {
     const content = new Map(etcdContent(events));
     content.set('key', new Map([...(content.get('key') as Content), [revisionKey(5000n), new Uint8Array(0)]]));
-    const { revision, totalKey, keys } = await snapshotStatus(files.write(writeDatabase(content)));
+    const { revision, totalKey, keys } = await snapshotStatus(temporaryFile(writeDatabase(content)));
     assert.deepEqual([revision, totalKey, keys], [5000n, living.size + 1, living.size]);
   });
 
   it('keeps a list of free pages that needs its long form', async () => {
-    const path = files.write(writeDatabase(etcdContent([]), { pageSize: 1024, freelist: 'kept', freePages: 70_000 }));
+    const path = temporaryFile(writeDatabase(etcdContent([]), { pageSize: 1024, freelist: 'kept', freePages: 70_000 }));
     const description = await describeSnapshot(path);
     assert.deepEqual([description.freePages, description.damage.unreadablePages], [70_000, 0]);
   });

@@ -5,9 +5,9 @@ import type { SnapshotEvent } from '../../../../src/core/snapshot/internal/index
 import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
+import { temporaryFile } from '../../../support/temporaryFolder';
 import { type DatabaseOptions, writeDatabase } from './databaseWriter';
 import { compacted, etcdContent, type HistoryEvent, randomHistory } from './storedHistory';
-import { TemporaryFiles } from './temporaryFiles';
 
 const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'latin1'));
 
@@ -63,15 +63,12 @@ function randomRequest(random: SeededRandom, newest: bigint): RangeRequest {
 }
 
 describe('SnapshotStore', () => {
-  const files = new TemporaryFiles();
-  after(() => files.remove());
-
   async function opened<T>(
     content: Parameters<typeof writeDatabase>[0],
     options: DatabaseOptions,
     use: (store: SnapshotStore) => Promise<T>,
   ): Promise<T> {
-    const store = await openSnapshot(files.write(writeDatabase(content, options)));
+    const store = await openSnapshot(temporaryFile(writeDatabase(content, options)));
     try {
       return await use(store);
     } finally {
@@ -217,7 +214,7 @@ describe('SnapshotStore', () => {
   });
 
   it('fails by name once it is closed or cancelled', async () => {
-    const store = await openSnapshot(files.write(writeDatabase(etcdContent(someEvents))));
+    const store = await openSnapshot(temporaryFile(writeDatabase(etcdContent(someEvents))));
     const controller = new AbortController();
     controller.abort();
     await rejectsWith(store.range({ key: bytes('a') }, { signal: controller.signal }), 'cancelled');

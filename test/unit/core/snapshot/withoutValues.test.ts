@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
@@ -10,6 +9,7 @@ import { measureSpace } from '../../../../src/core/inspection/measureSpace';
 import { searchValues } from '../../../../src/core/inspection/searchValues';
 import { compareKeyspaces } from '../../../../src/core/keyspace/compareKeyspaces';
 import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { guardedPut, LogWriter } from './logWriter';
 
 /** At this revision, no file has the value of `/a`, because it was written before the log begins. */
@@ -26,7 +26,7 @@ async function allOf<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
 }
 
 describe('a log that lacks values', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'etcdscope-log-'));
+  const folder = temporaryFolder();
   let log: WriteAheadLog;
   before(async () => {
     const writer = new LogWriter().entry(50, guardedPut(b, 0, 'first')).entry(51, guardedPut(a, 70, 'second'));
@@ -37,7 +37,6 @@ describe('a log that lacks values', () => {
   });
   after(async () => {
     await log.close();
-    rmSync(folder, { recursive: true });
   });
 
   it('exports, searches and measures the others, and counts those', async () => {

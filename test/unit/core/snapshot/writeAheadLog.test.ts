@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode, isEtcdscopeError } from '../../../../src/core/base/errors';
 import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { seededRandom } from '../../../support/seededRandom';
+import { temporaryFolder } from '../../../support/temporaryFolder';
 import { guardedPut, LogWriter, message, put } from './logWriter';
 
 const mutations = 10_000;
@@ -16,8 +16,7 @@ const deletion = (key: string) => message({ 1: 9, 5: message({ 1: bytesFromText(
 
 describe('the write-ahead log', function () {
   this.timeout(240_000);
-  const folder = mkdtempSync(join(tmpdir(), 'etcdscope-log-'));
-  after(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder();
   const wal = join(folder, 'wal');
 
   const nameOf = (index: number) => join(wal, `${String(index).padStart(16, '0')}-${'0'.repeat(16)}.wal`);

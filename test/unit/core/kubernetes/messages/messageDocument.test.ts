@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText, emptyBytes } from '../../../../../src/core/base/bytes';
@@ -24,6 +23,7 @@ import {
 } from '../../../../../src/core/kubernetes/textThread';
 import { repositoryRoot } from '../../../../support/repositoryRoot';
 import { seededRandom } from '../../../../support/seededRandom';
+import { temporaryFolder } from '../../../../support/temporaryFolder';
 
 const fixtures = join(repositoryRoot, 'test/fixtures/protobuf');
 const order = new Uint8Array(readFileSync(join(fixtures, 'order.bin')));
@@ -211,10 +211,9 @@ timeout: 1h
 
 describe('files with protobuf types', () => {
   let folder: string;
-  before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-proto-'));
+  before(() => {
+    folder = temporaryFolder();
   });
-  after(() => rm(folder, { recursive: true }));
   const read = async (name: string, text: string) => {
     await writeFile(join(folder, name), text);
     return readSchemaFileInThread(join(folder, name));
