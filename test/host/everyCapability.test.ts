@@ -21,6 +21,7 @@ import { assertIncludes, eventually } from '../support/eventually';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { temporaryFolder } from '../support/temporaryFolder';
 import { patience, setThresholds } from './health/thresholds';
+import { scriptDialogs } from './scriptedDialogs';
 import { shownListRows, shownReport } from './shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
@@ -138,7 +139,6 @@ const fixture = (path: string) => join(repositoryRoot, 'test/fixtures', path);
 
 describe('every reading capability', function () {
   this.timeout(120_000);
-  const { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } = vscode.window;
   let cluster: TestCluster;
   let folder: string;
   let reads: NodeJS.Timeout | undefined;
@@ -174,7 +174,7 @@ describe('every reading capability', function () {
   before(async () => {
     folder = temporaryFolder();
     const ignore = async () => undefined;
-    Object.assign(vscode.window, { showInformationMessage: ignore, showWarningMessage: ignore });
+    scriptDialogs({ information: ignore, warning: ignore });
     const database = gunzipSync(await readFile(fixture('incidents/quota-late.db.gz')));
     await writeFile(join(folder, 'seed.db'), database);
     await startCluster(join(folder, 'seed.db'));
@@ -183,12 +183,10 @@ describe('every reading capability', function () {
     reads = setInterval(() => void cluster.get(deployment).catch(() => undefined), 100);
   });
   afterEach(async () => {
-    Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });
     await closeEditors();
   });
   after(async () => {
     clearInterval(reads);
-    Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
     await setThresholds(undefined);
     await cluster?.stop();
   });
@@ -209,7 +207,7 @@ describe('every reading capability', function () {
       const whole = await readFile(fixture('incidents/quota-late.audit.log.gz'));
       const log = join(folder, 'audit.log.gz');
       await writeFile(log, whole.subarray(0, whole.length >> 1));
-      Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(log)] });
+      scriptDialogs({ open: log });
       await vscode.commands.executeCommand(commands.openAuditLog, { connectionId: subject.connectionId });
       return { ...subject, auditLog: log };
     },
@@ -348,11 +346,11 @@ async function askWindow(
   if (withoutReport.includes(name)) {
     return undefined;
   }
-  Object.assign(vscode.window, {
-    showQuickPick: async (items: readonly vscode.QuickPickItem[]) =>
+  scriptDialogs({
+    pick: async (items: readonly vscode.QuickPickItem[]) =>
       items.find(({ label, description = '' }) => picks.includes(label) || picks.includes(description)) ??
       assert.fail(items.map(({ label }) => label).join(', ')),
-    showInputBox: async () => typed,
+    input: async () => typed,
   });
   const id = commands[command ?? assert.fail(`No command has the title ${title}.`)];
   await vscode.commands.executeCommand(id, subject.target ?? { connectionId: subject.connectionId, ...target });

@@ -10,6 +10,7 @@ import * as vscode from 'vscode';
 import { commands } from '../../src/manifest/commands';
 import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
 import { timed } from '../support/sideBySide';
+import { scriptDialogs } from './scriptedDialogs';
 import { searchValues } from './search/replaceInValues';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -21,11 +22,11 @@ describe('a large cluster in a window', function () {
 
   before(async () => {
     const declined = async () => undefined;
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items[0],
-      showSaveDialog: async () => vscode.Uri.file(saved),
-      showInformationMessage: declined,
-      showWarningMessage: declined,
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items[0],
+      save: saved,
+      information: declined,
+      warning: declined,
     });
     await setConnections([{ id: 'large', name: 'large', endpoints: [endpoint] }]);
     await untilConnected('large');

@@ -17,8 +17,9 @@ import { storedKeys } from '../support/kubernetesA';
 import { ownedObjects } from '../support/ownedObjects';
 import { repositoryRoot } from '../support/repositoryRoot';
 import { temporaryFolder } from '../support/temporaryFolder';
+import { answering, scriptDialogs } from './scriptedDialogs';
 import { showComparison, shownReport, waitForReportText, waitForViewText } from './shownParts';
-import { answering, closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
 const web = '/registry/deployments/shop/web';
@@ -27,7 +28,6 @@ const kubeSystem = JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadat
 
 describe('a window and a terminal', function () {
   this.timeout(60_000);
-  const { showInputBox, showOpenDialog, showQuickPick } = vscode.window;
   let cluster: TestCluster;
   let folder: string;
   const opened: string[] = [];
@@ -60,12 +60,11 @@ describe('a window and a terminal', function () {
     await cluster.put('/registry/namespaces/kube-system', kubeSystem);
   });
   beforeEach(() => {
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
     });
   });
   afterEach(async () => {
-    Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });
     await closeEditors();
     for (const connectionId of opened.splice(0)) {
       await inWindow(commands.closeSnapshot, { connectionId });
@@ -93,7 +92,7 @@ describe('a window and a terminal', function () {
     assert.equal(refused.code, 2);
     assert.ok(consequences(JSON.parse(refused.stdout)).includes(reason), refused.stdout);
 
-    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(file)] });
+    scriptDialogs({ open: file });
     const target = { connectionId: 'writable', key };
     const loaded = await answering(this, ['Replace', 'Keep Editing'], () => inWindow(commands.loadValue, target));
     assertIncludes(loaded.dialogs[1]?.detail ?? '', reason);
@@ -112,7 +111,7 @@ describe('a window and a terminal', function () {
     const file = join(folder, 'secret.bin');
     await writeFile(file, plain.value);
     assert.equal((await inTerminal('put', keyText(plain.key), '--file', file, '--yes')).code, 2);
-    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(file)] });
+    scriptDialogs({ open: file });
     const target = { connectionId: 'writable', key: plain.key };
     const { dialogs } = await answering(this, ['Replace', undefined], () => inWindow(commands.loadValue, target));
     assert.match(dialogs[1]?.message ?? '', /would be plaintext/);
@@ -136,7 +135,7 @@ describe('a window and a terminal', function () {
         'table',
       );
       assertIncludes(stdout, `revision ${expected}`);
-      Object.assign(vscode.window, { showInputBox: async () => typed });
+      scriptDialogs({ input: async () => typed });
       await inWindow(commands.browseAtRevision, { connectionId });
       await inWindow(`${views.keyspace}.focus`);
       await waitForViewText(views.keyspace, new RegExp(`revision ${expected}\\b`));
@@ -227,7 +226,7 @@ describe('a window and a terminal', function () {
     await cluster.store.delete(key);
     await cluster.put(key, Buffer.from(value).toString().replace('00000000-', '11111111-'));
     await cluster.put(`${prefix}changed`, '2');
-    Object.assign(vscode.window, { showInputBox: async () => prefix });
+    scriptDialogs({ input: async () => prefix });
     const { verdict } = await showComparison({ connectionId: await openFile(path), prefix: bytesFromText(prefix) });
     assert.match(`${verdict.sentence} ${verdict.detail}`, /^1 changed .* new uids: 1 key/);
     const { counts, restored } = await jsonInTerminal('diff', path, '--prefix', prefix);

@@ -11,6 +11,7 @@ import type { MessageToPanel } from '../../src/protocol/messages';
 import type { AnyReport, ListPage, ListRow } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
 import { acceptUntilEnd } from './connections/quickInput';
+import { replaceInWindow, scriptDialogs } from './scriptedDialogs';
 
 const shownItems = new Set<vscode.StatusBarItem>();
 const views = new Map<string, { view: vscode.TreeView<unknown>; provider: vscode.TreeDataProvider<unknown> }>();
@@ -150,30 +151,31 @@ export async function reportAfter(label: string | RegExp): Promise<AnyReport> {
 export async function reportAfterFilter(value: string): Promise<AnyReport> {
   const { createQuickPick } = vscode.window;
   const created = new Promise<vscode.QuickPick<vscode.QuickPickItem>>(resolve => {
-    const create = () => {
-      const pick = createQuickPick();
-      resolve(pick);
-      return pick;
-    };
-    Object.assign(vscode.window, { createQuickPick: create });
+    const endScript = replaceInWindow({
+      createQuickPick: () => {
+        endScript();
+        const pick = createQuickPick();
+        resolve(pick);
+        return pick;
+      },
+    });
   });
   const filtered = reportAfter('Filter…');
   (await created).value = value;
-  Object.assign(vscode.window, { createQuickPick });
   await acceptUntilEnd(filtered);
   return filtered;
 }
 
 /** Presses a button that opens a list of actions, and picks one. Returns the labels of all. */
 export async function chooseAction(button: string, action: string): Promise<readonly string[]> {
-  const { showQuickPick } = vscode.window;
   const offered = new Promise<readonly string[]>(resolve => {
-    const pick = async (items: readonly vscode.QuickPickItem[]) => {
-      Object.assign(vscode.window, { showQuickPick });
-      resolve(items.map(({ label }) => label));
-      return items.find(({ label }) => label === action);
-    };
-    Object.assign(vscode.window, { showQuickPick: pick });
+    const endScript = scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
+        endScript();
+        resolve(items.map(({ label }) => label));
+        return items.find(({ label }) => label === action);
+      },
+    });
   });
   await pressButton(button);
   return offered;

@@ -1,4 +1,4 @@
-/** A real cluster that the window is connected to, and hands on the window's documents and dialogs. */
+/** A real cluster that the window is connected to, and helpers for the window's documents. */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../src/core/base/bytes';
@@ -9,7 +9,6 @@ import { extensionId } from '../../src/manifest/ids';
 import { uriFromKey } from '../../src/vscode/shared/targets/keyUri';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { assertSome, eventually } from '../support/eventually';
-import { skip } from '../support/skip';
 import { startTcpProxy } from '../support/tcpProxy';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -115,48 +114,4 @@ export async function untilLens(uri: vscode.Uri, title: RegExp): Promise<vscode.
 
 export function valueText(keyValue: KeyValue | undefined): string | undefined {
   return keyValue && Buffer.from(keyValue.value).toString();
-}
-
-interface Dialog {
-  readonly message: string;
-  readonly detail: string;
-  readonly choices: readonly string[];
-}
-
-/**
- * Stands in for the person before the screen: VS Code refuses modal dialogs while tests run. Answers each dialog with
- * the next of the answers, undefined for closing it, and returns the dialogs that showed.
- */
-export async function answering<T>(
-  context: Mocha.Context,
-  answers: readonly (string | undefined)[],
-  task: () => Promise<T>,
-): Promise<{ readonly result: T; readonly dialogs: readonly Dialog[] }> {
-  if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-    skip(context, 'dialogs can only be answered for an extension under development');
-  }
-  const dialogs: Dialog[] = [];
-  const rest = [...answers];
-  const original = vscode.window.showWarningMessage;
-  const answer = async (message: string, first?: vscode.MessageOptions | string, ...others: readonly string[]) => {
-    const choices = typeof first === 'string' ? [first, ...others] : others;
-    const isModal = typeof first === 'object' && first.modal;
-    // The check of an earlier test's restoration can end with a notification at any time.
-    if (!isModal && rest[0] !== undefined && !choices.includes(rest[0])) {
-      return undefined;
-    }
-    dialogs.push({ message, detail: (typeof first === 'object' && first.detail) || '', choices });
-    assert.ok(choices.length <= 3, `Too many buttons: ${choices.join(', ')}`);
-    const chosen = rest.shift();
-    assert.ok(chosen === undefined || choices.includes(chosen), `${chosen} is not among ${choices.join(', ')}`);
-    return chosen;
-  };
-  Object.assign(vscode.window, { showWarningMessage: answer });
-  try {
-    const result = await task();
-    assert.deepEqual(rest, [], 'dialogs that never showed');
-    return { result, dialogs };
-  } finally {
-    Object.assign(vscode.window, { showWarningMessage: original });
-  }
 }

@@ -11,13 +11,13 @@ import { findSettingsFile } from '../../../src/vscode/agents/findSettingsFile';
 import { eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
-import { answering, closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+import { answering, scriptDialogs } from '../scriptedDialogs';
+import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections } from '../testConnections';
 
 describe('agents and the command line', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
-  const { showInformationMessage, showQuickPick } = vscode.window;
   const allow = (value: object | undefined) =>
     vscode.workspace
       .getConfiguration(settings.section)
@@ -31,13 +31,12 @@ describe('agents and the command line', function () {
   before(async () => {
     cluster = await startTestCluster();
     await cluster.put('/app/config', '{"port":8080,"password":"correct-horse"}');
-    Object.assign(vscode.window, {
-      showInformationMessage: async () => undefined,
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items[0],
+    scriptDialogs({
+      information: async () => undefined,
+      pick: async (items: readonly vscode.QuickPickItem[]) => items[0],
     });
   });
   after(async () => {
-    Object.assign(vscode.window, { showInformationMessage, showQuickPick });
     await allow(undefined);
     await closeEditors();
     await cluster?.stop();

@@ -7,6 +7,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { skip } from '../../support/skip';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, startTestCluster } from '../testCluster';
 import { setConnections } from '../testConnections';
 
@@ -38,7 +39,6 @@ describe('scheduling backups', function () {
     }
     const image = 'registry.example/etcd:3.5.21-0';
     const cluster = await startTestCluster();
-    const { showQuickPick } = vscode.window;
     try {
       // An API server with --etcd-prefix=/custom.
       await cluster.put('/custom/namespaces/kube-system', '{"apiVersion":"v1","kind":"Namespace"}');
@@ -54,8 +54,8 @@ describe('scheduling backups', function () {
       await putPod('etcd-backup-0', 'registry.example/forged:3.5.21', false);
       await putPod('etcd-node-1', image, true);
       await putPod('etcd-node-2', image, true);
-      Object.assign(vscode.window, {
-        showQuickPick: async (items: readonly vscode.QuickPickItem[]) =>
+      scriptDialogs({
+        pick: async (items: readonly vscode.QuickPickItem[]) =>
           items.find(({ label }) => label === 'Kubernetes CronJob') ?? items[0],
       });
       const images = async () => {
@@ -70,7 +70,6 @@ describe('scheduling backups', function () {
       await cluster.etcd.kill();
       assert.deepEqual(await images(), toFillIn);
     } finally {
-      Object.assign(vscode.window, { showQuickPick });
       await cluster.stop();
     }
   });

@@ -7,8 +7,8 @@ import { commands } from '../../../src/manifest/commands';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { startEtcd } from '../../support/etcd';
-import { skip } from '../../support/skip';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -19,18 +19,14 @@ describe('Save Snapshot', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
   let folder: string;
-  const { showQuickPick, showSaveDialog, showWarningMessage } = vscode.window;
 
   before(async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     cluster = await startTestCluster();
     folder = temporaryFolder();
   });
 
   after(async () => {
-    Object.assign(vscode.window, { showQuickPick, showSaveDialog, showWarningMessage });
     await cluster?.stop();
   });
 
@@ -40,12 +36,12 @@ describe('Save Snapshot', function () {
       const path = join(folder, name);
       const messages: string[] = [];
       let question: vscode.SaveDialogOptions | undefined;
-      Object.assign(vscode.window, {
-        showSaveDialog: async (options: vscode.SaveDialogOptions) => {
+      scriptDialogs({
+        save: async (options: vscode.SaveDialogOptions) => {
           question = options;
           return vscode.Uri.file(path);
         },
-        showWarningMessage: async (message: string, ...buttons: readonly string[]) => {
+        warning: async (message: string, ...buttons: readonly string[]) => {
           messages.push(message);
           return buttons.find(button => button === 'Open');
         },
@@ -75,15 +71,13 @@ describe('Save Snapshot', function () {
       const path = join(folder, 'broken.db');
       const offered: (readonly vscode.QuickPickItem[])[] = [];
       const messages: string[] = [];
-      Object.assign(vscode.window, {
-        showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+      scriptDialogs({
+        pick: async (items: readonly vscode.QuickPickItem[]) => {
           offered.push(items);
           return items[0];
         },
-        showSaveDialog: async () => vscode.Uri.file(path),
-        showWarningMessage: async (message: string) => {
-          messages.push(message);
-        },
+        save: path,
+        warning: collectIn(messages),
       });
       await vscode.commands.executeCommand(commands.saveSnapshot, { connectionId: 'broken' });
       assert.deepEqual(

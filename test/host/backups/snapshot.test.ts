@@ -34,6 +34,7 @@ import { temporaryFolder } from '../../support/temporaryFolder';
 import { zipOf } from '../../support/zipOf';
 import { acceptUntilEnd } from '../connections/quickInput';
 import { runAudit } from '../encryption/runAudit';
+import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { pressButton, reportAfter } from '../shownParts';
 import { closeEditors, openEditor } from '../testCluster';
 import { servicesOver } from '../testServices';
@@ -159,9 +160,7 @@ describe('snapshot files', function () {
   });
 
   it('open encrypted values with the EncryptionConfiguration that is set, and are audited against it', async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     const path = await fileOf('sealed.db');
     await open(path);
     const connectionId = idOf(path);
@@ -171,12 +170,11 @@ describe('snapshot files', function () {
     const compressed = await readFile(join(repositoryRoot, 'test/fixtures/kubernetes-a/encryption.yaml.gz'));
     const file = join(directory, 'encryption.yaml');
     await writeFile(file, gunzipSync(compressed), { mode: 0o600 });
-    const original = vscode.window.showOpenDialog;
-    Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(file)] });
+    const endScript = scriptDialogs({ open: file });
     try {
       await acceptUntilEnd(vscode.commands.executeCommand(commands.setEncryptionConfiguration, { connectionId }));
     } finally {
-      Object.assign(vscode.window, { showOpenDialog: original });
+      endScript();
     }
     await eventually('the decrypted Secret', () => assert.match(document.getText(), /^kind: Secret$/m));
     const { permissions } = await vscode.workspace.fs.stat(uri);

@@ -16,7 +16,8 @@ import { focusedRow } from '../../../src/vscode/shared/targets/focusedRow';
 import { targetFromUri, uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
 import { eventually } from '../../support/eventually';
 import { acceptUntilEnd } from '../connections/quickInput';
-import { answering, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+import { answering } from '../scriptedDialogs';
+import { openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 const connectionId = 'writable';
 

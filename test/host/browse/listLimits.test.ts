@@ -7,9 +7,10 @@ import { views } from '../../../src/manifest/ids';
 import type { ReportView } from '../../../src/report/reportView';
 import { eventually } from '../../support/eventually';
 import { quickPickOf } from '../connections/quickInput';
+import { answering } from '../scriptedDialogs';
 import { searchValues } from '../search/replaceInValues';
 import { reportAfter, waitForViewText } from '../shownParts';
-import { answering, startTestCluster, type TestCluster } from '../testCluster';
+import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('more keys than a list shows', function () {
   this.timeout(120_000);

@@ -10,7 +10,8 @@ import { settings } from '../../../src/manifest/ids';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { startEtcd } from '../../support/etcd/startEtcd';
 import { temporaryFolder } from '../../support/temporaryFolder';
-import { answering, startTestCluster, type TestCluster } from '../testCluster';
+import { answering, scriptDialogs } from '../scriptedDialogs';
+import { startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 const bytes = bytesFromText;
@@ -50,12 +51,11 @@ describe('Kubernetes under its own prefix', function () {
 
   it('exports a namespace with its objects, but not those of a different tenant', async () => {
     const file = join(directory, 'shop.yaml');
-    const { showSaveDialog } = vscode.window;
-    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    const endScript = scriptDialogs({ save: file });
     try {
       await vscode.commands.executeCommand(commands.exportManifests, namespace());
     } finally {
-      Object.assign(vscode.window, { showSaveDialog });
+      endScript();
     }
     const kinds = [...(await readFile(file, 'utf8')).matchAll(/^kind: (\w+)$/gm)].map(([, kind]) => kind);
     assert.deepEqual(kinds, ['Namespace', 'ConfigMap']);
@@ -93,9 +93,8 @@ describe('Kubernetes under its own prefix', function () {
   it('restores a namespace with everything in it', async function () {
     const { store } = cluster;
     await store.deletePrefix(bytes('/tenant-'));
-    const { showQuickPick } = vscode.window;
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
+    const endScript = scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
     });
     try {
       const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
@@ -105,7 +104,7 @@ describe('Kubernetes under its own prefix', function () {
       assert.match(detail, /^Not restored, because Kubernetes updates them itself: 1 key\.$/m);
       assert.match(detail, /bypassing the API server/);
     } finally {
-      Object.assign(vscode.window, { showQuickPick });
+      endScript();
     }
     const { keyValues } = await store.range(prefixRange(bytes('/tenant-')));
     assert.deepEqual(

@@ -14,7 +14,7 @@ import { askStart } from '../../../src/vscode/watch/askStart';
 import { LeaseWords } from '../../../src/vscode/watch/leaseWords';
 import type { EventEntry } from '../../../src/vscode/watch/listEntry';
 import { assertSome, eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
+import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { servicesOver } from '../testServices';
 
@@ -23,7 +23,6 @@ const connectionId = 'writable';
 
 describe('the texts about a cluster without Kubernetes', function () {
   this.timeout(60_000);
-  const original = { ...vscode.window };
   let cluster: TestCluster;
   /** Messages, titles, prompts and the labels of lists. */
   let shown: string[];
@@ -32,9 +31,7 @@ describe('the texts about a cluster without Kubernetes', function () {
   let typed: string | undefined;
 
   before(async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     cluster = await startTestCluster();
     await cluster.put('/shop/staging/theme', 'blue');
   });
@@ -46,24 +43,15 @@ describe('the texts about a cluster without Kubernetes', function () {
       shown.push(text);
       return presses.find(button => buttons.includes(button));
     };
-    Object.assign(vscode.window, {
-      ...{ showInformationMessage: show, showWarningMessage: show, showErrorMessage: show },
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) =>
-        void shown.push(...items.map(({ label }) => label)),
-      showInputBox: async ({ title = '', prompt = '' }: vscode.InputBoxOptions) => {
+    scriptDialogs({
+      information: show,
+      warning: show,
+      error: show,
+      pick: async (items: readonly vscode.QuickPickItem[]) => void shown.push(...items.map(({ label }) => label)),
+      input: async ({ title = '', prompt = '' }: vscode.InputBoxOptions) => {
         shown.push(title, prompt);
         return typed;
       },
-    });
-  });
-  afterEach(() => {
-    const { showInformationMessage, showWarningMessage, showErrorMessage, showInputBox, showQuickPick } = original;
-    Object.assign(vscode.window, {
-      showInformationMessage,
-      showWarningMessage,
-      showErrorMessage,
-      showInputBox,
-      showQuickPick,
     });
   });
   after(() => cluster?.stop());

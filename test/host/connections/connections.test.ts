@@ -7,7 +7,7 @@ import { offerToStore } from '../../../src/vscode/shared/connections/secretPromp
 import { freePorts, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 import { memoryStorage } from '../../support/memoryStorage';
-import { answering } from '../testCluster';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { connectSoon, setConnections } from '../testConnections';
 import { acceptUntilEnd, closeUntilEnd } from './quickInput';
 
@@ -103,7 +103,6 @@ describe('connections', () => {
   });
 
   it('offers to save a password until the user saves it or wants it never saved', async () => {
-    const original = vscode.window.showInformationMessage;
     const secrets = new ConnectionSecrets(memoryStorage(), memoryStorage(), 'here');
     const store: ConnectionSecrets['store'] = (...secret) => secrets.store(...secret);
     const owner = { id: 'a', name: 'A', endpoints: etcd.endpoints, username: 'root' };
@@ -114,20 +113,16 @@ describe('connections', () => {
         assert.ok(buttons.includes(answer), buttons.join());
         return answer;
       };
-      Object.assign(vscode.window, { showInformationMessage: answering });
+      scriptDialogs({ information: answering });
       await offerToStore(secrets, store, owner, 'password', 'typed');
     };
-    try {
-      await offer('Ask Again in the Next Window');
-      assert.equal(await secrets.get(owner, 'password'), undefined);
-      await offer('Save');
-      assert.equal(await secrets.get(owner, 'password'), 'typed');
-      await offer('Never Save');
-      await offer('Save');
-      assert.equal(questions, 3);
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage: original });
-    }
+    await offer('Ask Again in the Next Window');
+    assert.equal(await secrets.get(owner, 'password'), undefined);
+    await offer('Save');
+    assert.equal(await secrets.get(owner, 'password'), 'typed');
+    await offer('Never Save');
+    await offer('Save');
+    assert.equal(questions, 3);
   });
 
   it('adds the cluster of etcdctl by Enter alone, keeping all other entries @packaged', async () => {

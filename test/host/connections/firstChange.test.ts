@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
-import { answering, startTestCluster, type TestCluster } from '../testCluster';
+import { answering } from '../scriptedDialogs';
+import { startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 describe('the first change on a new connection', function () {

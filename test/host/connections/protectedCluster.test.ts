@@ -4,7 +4,8 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
-import { answering, closeEditors, uriOf } from '../testCluster';
+import { answering } from '../scriptedDialogs';
+import { closeEditors, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 describe('a second connection to a protected cluster', () => {

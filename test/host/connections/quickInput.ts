@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
+import { replaceInWindow } from '../scriptedDialogs';
 
 /** Repeats a step, as the user of a command would, until the command has ended. */
 export async function repeatUntilEnd(
@@ -52,12 +53,12 @@ export async function quickPickOf(context: Mocha.Context, command: string, targe
     created.push(pick);
     return pick;
   };
-  Object.assign(vscode.window, { createQuickPick: create });
+  const endScript = replaceInWindow({ createQuickPick: create });
   try {
     void vscode.commands.executeCommand(command, target);
     await eventually('the quick pick', () => created.length > 0);
   } finally {
-    Object.assign(vscode.window, { createQuickPick: original });
+    endScript();
   }
   const [pick] = created;
   assert.ok(pick);

@@ -6,7 +6,8 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
-import { answering, closeEditors, openEditor, type as typeText, untilLens, uriOf, valueText } from '../testCluster';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
+import { closeEditors, openEditor, type as typeText, untilLens, uriOf, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 const bytes = bytesFromText;
@@ -42,10 +43,8 @@ describe('a cluster that is restored under an open window', function () {
     const clean = await openEditor(uriOf('/clean', 'restored'));
     const edited = await openEditor(uriOf('/edited', 'restored'));
     await typeText(edited, 'my own text');
-
-    const original = vscode.window.showErrorMessage;
     const messages: string[] = [];
-    Object.assign(vscode.window, { showErrorMessage: async (message: string) => void messages.push(message) });
+    const endScript = scriptDialogs({ error: collectIn(messages) });
 
     await etcd.restore(backup);
     const theirs = await etcd.asColleague(async store => {
@@ -67,7 +66,7 @@ describe('a cluster that is restored under an open window', function () {
       assert.equal(clean.getText(), 'theirs');
       assert.ok(messages.length > 0);
     });
-    Object.assign(vscode.window, { showErrorMessage: original });
+    endScript();
     assert.equal(messages.length, 1, messages.join('\n'));
     assert.match(messages[0] ?? '', /^'Restored' .* was restored from a backup or replaced by a different cluster\. /);
 
@@ -88,8 +87,8 @@ describe('a cluster that is restored under an open window', function () {
     await put('/prefix/shown');
     const { dialogs } = await answering(this, ['Delete 2 Keys'], async () => {
       const answered = vscode.window.showWarningMessage;
-      Object.assign(vscode.window, {
-        showWarningMessage: async (...args: Parameters<typeof answered>) => {
+      scriptDialogs({
+        warning: async (...args: Parameters<typeof answered>) => {
           await etcd.restore(backup);
           await put('/prefix/never-shown');
           return answered(...args);

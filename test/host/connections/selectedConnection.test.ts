@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { views } from '../../../src/manifest/ids';
 import { eventually } from '../../support/eventually';
+import { scriptDialogs } from '../scriptedDialogs';
 import { treeView } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -79,21 +80,19 @@ describe('a command of the palette', function () {
   });
 
   it('asks if the selected connection is closed, although only one is open', async () => {
-    const { showQuickPick } = vscode.window;
     let offered: readonly string[] = [];
     try {
       await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'production' });
       await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'frozen' });
       await select('frozen');
-      Object.assign(vscode.window, {
-        showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+      scriptDialogs({
+        pick: async (items: readonly vscode.QuickPickItem[]) => {
           offered = items.map(({ label }) => label);
         },
       });
       await closeUntilEnd(vscode.commands.executeCommand(commands.watch));
       assert.deepEqual(offered, ['Writable', 'Frozen']);
     } finally {
-      Object.assign(vscode.window, { showQuickPick });
       await untilConnected('frozen');
       await untilConnected('production');
     }
@@ -101,21 +100,19 @@ describe('a command of the palette', function () {
 
   for (const command of [commands.newKey, commands.deletePrefix, commands.importKeys]) {
     it(`asks in ${command} if the selected connection is read-only, although only one allows writes`, async () => {
-      const { showQuickPick } = vscode.window;
       let offered: readonly string[] = [];
       const connections = cluster.connections.filter(({ id }) => id !== 'production');
       try {
         await setConnections(connections);
         await select('frozen');
-        Object.assign(vscode.window, {
-          showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+        scriptDialogs({
+          pick: async (items: readonly vscode.QuickPickItem[]) => {
             offered = items.map(({ label }) => label);
           },
         });
         await closeUntilEnd(vscode.commands.executeCommand(command));
         assert.deepEqual(offered, ['Writable']);
       } finally {
-        Object.assign(vscode.window, { showQuickPick });
         await setConnections(cluster.connections);
         await untilConnected('production');
       }

@@ -19,9 +19,9 @@ import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { skip } from '../../support/skip';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { closeEditors } from '../testCluster';
 import { setConnections } from '../testConnections';
 import { servicesOver } from '../testServices';
@@ -98,33 +98,27 @@ describe('encryption at rest', function () {
 
   it('leaves as HTML, Markdown, JSON and CSV, each opened where it can be read', async () => {
     const audit = await audited();
-    const { showQuickPick, showSaveDialog } = vscode.window;
     const begins = {
       HTML: /^<!doctype html>/,
       Markdown: /^# Encryption at Rest: Audited\n/,
       JSON: /^\{\n {2}"name": "Audited"/,
       CSV: /^"key","resource","namespace",/,
     };
-    try {
-      for (const [format, beginning] of Object.entries(begins)) {
-        const file = join(directory, `audit.${format}`);
-        Object.assign(vscode.window, {
-          showQuickPick: async (choices: readonly vscode.QuickPickItem[]) =>
-            choices.find(({ label }) => label === format),
-          showSaveDialog: async () => vscode.Uri.file(file),
-        });
-        assert.equal(await exportAudit(audit), true);
-        const text = await readFile(file, 'utf8');
-        assert.match(text, beginning);
-        assert.doesNotMatch(text, /S3cr3t-plain!/);
-        const opened = vscode.window.activeTextEditor?.document.uri.fsPath;
-        assert.equal(opened === file, format !== 'HTML', 'HTML is for a browser');
-      }
-      Object.assign(vscode.window, { showQuickPick: async () => undefined });
-      assert.equal(await exportAudit(audit), false);
-    } finally {
-      Object.assign(vscode.window, { showQuickPick, showSaveDialog });
+    for (const [format, beginning] of Object.entries(begins)) {
+      const file = join(directory, `audit.${format}`);
+      scriptDialogs({
+        pick: async (choices: readonly vscode.QuickPickItem[]) => choices.find(({ label }) => label === format),
+        save: file,
+      });
+      assert.equal(await exportAudit(audit), true);
+      const text = await readFile(file, 'utf8');
+      assert.match(text, beginning);
+      assert.doesNotMatch(text, /S3cr3t-plain!/);
+      const opened = vscode.window.activeTextEditor?.document.uri.fsPath;
+      assert.equal(opened === file, format !== 'HTML', 'HTML is for a browser');
     }
+    scriptDialogs({ pick: async () => undefined });
+    assert.equal(await exportAudit(audit), false);
   });
 
   it('judges nothing where there is nothing', async () => {
@@ -166,20 +160,17 @@ describe('encryption at rest', function () {
   });
 
   it('writes a configuration that an API server takes, for its owner alone', async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     const file = join(directory, 'created.yaml');
-    const { showSaveDialog, showWarningMessage } = vscode.window;
     const warnings: string[] = [];
     let answer: string | undefined;
     let suggested: vscode.Uri | undefined;
-    Object.assign(vscode.window, {
-      showSaveDialog: async ({ defaultUri }: vscode.SaveDialogOptions) => {
+    const endScript = scriptDialogs({
+      save: async ({ defaultUri }: vscode.SaveDialogOptions) => {
         suggested = defaultUri;
         return vscode.Uri.file(file);
       },
-      showWarningMessage: async (message: string) => {
+      warning: async (message: string) => {
         warnings.push(message);
         return answer;
       },
@@ -192,7 +183,7 @@ describe('encryption at rest', function () {
       answer = forDifferentCluster;
       await create();
     } finally {
-      Object.assign(vscode.window, { showSaveDialog, showWarningMessage });
+      endScript();
     }
     assert.equal(suggested?.fsPath, join(homedir(), 'encryption-config.yaml'), 'not in the workspace');
     const [entry] = parseEncryptionConfiguration(await readFile(file, 'utf8')).entries;
@@ -222,18 +213,15 @@ describe('encryption at rest', function () {
   });
 
   it('never writes a configuration over another file', async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     const used = join(directory, 'used.yaml');
     const fresh = join(directory, 'fresh.yaml');
     await writeFile(used, 'the only copy of a key');
-    const { showSaveDialog, showWarningMessage } = vscode.window;
     const answers = [used, fresh];
     const warnings: string[] = [];
-    Object.assign(vscode.window, {
-      showSaveDialog: async () => vscode.Uri.file(answers.shift() ?? fresh),
-      showWarningMessage: async (message: string, _options: unknown, ...buttons: readonly string[]) => {
+    const endScript = scriptDialogs({
+      save: async () => vscode.Uri.file(answers.shift() ?? fresh),
+      warning: async (message: string, _options: unknown, ...buttons: readonly string[]) => {
         if (buttons.includes(forDifferentCluster)) {
           return forDifferentCluster;
         }
@@ -244,7 +232,7 @@ describe('encryption at rest', function () {
     try {
       await acceptUntilEnd(vscode.commands.executeCommand(commands.createEncryptionConfiguration));
     } finally {
-      Object.assign(vscode.window, { showSaveDialog, showWarningMessage });
+      endScript();
     }
     assert.equal(warnings.length, 1);
     assert.match(warnings[0] ?? '', /used\.yaml already exists/);

@@ -7,13 +7,13 @@ import { commands } from '../../../src/manifest/commands';
 import { notWrittenSentence } from '../../../src/report/notWrittenSentence';
 import { eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('exporting keys to a file', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
   let folder: string;
-  const { showErrorMessage, showInformationMessage, showWarningMessage, showQuickPick, showSaveDialog } = vscode.window;
 
   before(async () => {
     cluster = await startTestCluster();
@@ -22,13 +22,6 @@ describe('exporting keys to a file', function () {
     await cluster.put(bytesFromText('/kept/b\0c'), 'value');
   });
   after(async () => {
-    Object.assign(vscode.window, {
-      showErrorMessage,
-      showInformationMessage,
-      showWarningMessage,
-      showQuickPick,
-      showSaveDialog,
-    });
     await cluster?.stop();
   });
 
@@ -36,12 +29,12 @@ describe('exporting keys to a file', function () {
   const exportTo = (path: string, format: string, fromPalette = false) =>
     new Promise<string>((resolve, reject) => {
       const show = async (message: string) => resolve(message);
-      Object.assign(vscode.window, {
-        showErrorMessage: show,
-        showInformationMessage: show,
-        showWarningMessage: show,
-        showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
-        showSaveDialog: async () => vscode.Uri.file(path),
+      scriptDialogs({
+        error: show,
+        information: show,
+        warning: show,
+        pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
+        save: path,
       });
       const row = { connectionId: 'writable', prefix: bytesFromText('/kept/') };
       const passed = fromPalette ? [] : [row, [row]];

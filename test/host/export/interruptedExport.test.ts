@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import * as vscode from 'vscode';
 import { removeLeftFiles } from '../../../src/core/base/ownFiles';
 import { cleanUp } from '../../../src/vscode/shared/earlierWindows';
 import { Log } from '../../../src/vscode/shared/log';
 import { startWork } from '../../support/startWork';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 describe('an export that was interrupted with its window', function () {
@@ -25,21 +25,14 @@ describe('an export that was interrupted with its window', function () {
     const file = join(folder, 'keys.jsonl');
     const { kill } = await startWork('file', { endpoint: cluster.etcd.endpoints[0] ?? '', path: file });
     await kill();
-    const { showWarningMessage } = vscode.window;
-    const message = new Promise<string>(resolve =>
-      Object.assign(vscode.window, { showWarningMessage: async (text: string) => resolve(text) }),
-    );
+    const message = new Promise<string>(resolve => scriptDialogs({ warning: async (text: string) => resolve(text) }));
 
-    try {
-      await cleanUp(new Log(), folder, folder);
-      assert.equal(
-        await message,
-        `Writing '${file}' was interrupted when its window ended. Nothing was saved: any file with this name is an older one.`,
-      );
-      assert.deepEqual(await readdir(folder), []);
-      assert.deepEqual(await removeLeftFiles(), [], 'the next window has nothing to report');
-    } finally {
-      Object.assign(vscode.window, { showWarningMessage });
-    }
+    await cleanUp(new Log(), folder, folder);
+    assert.equal(
+      await message,
+      `Writing '${file}' was interrupted when its window ended. Nothing was saved: any file with this name is an older one.`,
+    );
+    assert.deepEqual(await readdir(folder), []);
+    assert.deepEqual(await removeLeftFiles(), [], 'the next window has nothing to report');
   });
 });

@@ -5,6 +5,7 @@ import { ClusterStatus, type ClusterVerdict } from '../../../src/vscode/shared/c
 import { Log } from '../../../src/vscode/shared/log';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { memoryStorage } from '../../support/memoryStorage';
+import { replaceInWindow } from '../scriptedDialogs';
 import { servicesOver } from '../testServices';
 
 const healthy: ClusterVerdict = {
@@ -34,7 +35,7 @@ describe('the status of a cluster', () => {
   before(async function () {
     this.timeout(120_000);
     etcd = await startEtcd();
-    Object.assign(vscode.window, {
+    replaceInWindow({
       createStatusBarItem: (...args: Parameters<typeof createStatusBarItem>) => {
         const item = createStatusBarItem(...args);
         items.push(item);
@@ -43,7 +44,6 @@ describe('the status of a cluster', () => {
     });
   });
   after(async () => {
-    Object.assign(vscode.window, { createStatusBarItem });
     await etcd?.stop();
   });
 

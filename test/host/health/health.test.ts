@@ -16,9 +16,9 @@ import type { Services } from '../../../src/vscode/shared/services';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import { assertSome, eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
 import { reportText } from '../../unit/health/reportText';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from '../../unit/health/samples';
+import { replaceInWindow, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { exportedReport } from '../shared/exportedReport';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -120,9 +120,7 @@ describe('health checks', function () {
   });
 
   it('leave as JSON, facts and judgement', async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     await run(connectionId);
     const exported = JSON.parse(await exportedReport(connectionId, 'JSON'));
     assert.equal(exported.connection.name, 'Examined');
@@ -248,7 +246,6 @@ describe('health checks', function () {
     const health = healthOf(
       servicesOver(store, log, { id: connectionId, name: 'Examined', endpoints: etcd.endpoints }),
     );
-    const { showErrorMessage, showWarningMessage } = vscode.window;
     const messages: (readonly string[])[] = [];
     const answer =
       (kind: string) =>
@@ -256,7 +253,7 @@ describe('health checks', function () {
         messages.push([kind, ...words]);
         return words[1];
       };
-    Object.assign(vscode.window, { showErrorMessage: answer('error'), showWarningMessage: answer('warning') });
+    const endScript = scriptDialogs({ error: answer('error'), warning: answer('warning') });
     const secret = bytesFromText('/registry/secrets/default/token');
     try {
       health.repeatEvery(0.0001);
@@ -280,7 +277,7 @@ describe('health checks', function () {
       assert.match(sentence ?? '', /^Examined: Critical\. (?:.* not reachable|Linearizable reads fail)/);
       await eventually('one report', () => assert.equal(reports().length, 1));
     } finally {
-      Object.assign(vscode.window, { showErrorMessage, showWarningMessage });
+      endScript();
       health.dispose();
       await etcd.restart();
       await store.delete(secret);
@@ -301,11 +298,11 @@ describe('health checks', function () {
       state: { kind: 'failed' as const, error: new EtcdscopeError('connection.refused', { endpoint: endpoints[0] }) },
     }));
     const connections = { ...services.connections, all, find: () => all[0] };
-    const { showErrorMessage, createStatusBarItem } = vscode.window;
+    const { createStatusBarItem } = vscode.window;
     const messages: unknown[] = [];
     const items: vscode.StatusBarItem[] = [];
-    Object.assign(vscode.window, {
-      showErrorMessage: async (...words: unknown[]) => void messages.push(words),
+    scriptDialogs({ error: async (...words: unknown[]) => void messages.push(words) });
+    replaceInWindow({
       createStatusBarItem: (...args: Parameters<typeof createStatusBarItem>) => {
         const item = createStatusBarItem(...args);
         items.push(item);
@@ -320,7 +317,6 @@ describe('health checks', function () {
       );
       assert.deepEqual(messages, []);
     } finally {
-      Object.assign(vscode.window, { showErrorMessage, createStatusBarItem });
       health.dispose();
       store.close();
     }

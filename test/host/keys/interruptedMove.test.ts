@@ -5,7 +5,8 @@ import { countKeys } from '../../../src/core/keyspace/keyReads';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { startWork } from '../../support/startWork';
-import { answering, startTestCluster, type TestCluster } from '../testCluster';
+import { answering, scriptDialogs } from '../scriptedDialogs';
+import { startTestCluster, type TestCluster } from '../testCluster';
 import { untilConnected } from '../testConnections';
 
 describe('a move that was interrupted with its window', function () {
@@ -27,13 +28,12 @@ describe('a move that was interrupted with its window', function () {
     const left = await count('old/');
     assert.ok(left > 0 && left < 200, String(left));
     await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'writable' });
-    const { showInputBox } = vscode.window;
     // The rest has more keys than a click can move: the user types the name of the connection.
-    Object.assign(vscode.window, { showInputBox: async (options: vscode.InputBoxOptions) => options.placeHolder });
+    scriptDialogs({ input: async (options: vscode.InputBoxOptions) => options.placeHolder });
     const { dialogs } = await answering(this, ['Finish Move', 'Move'], async () => {
       await untilConnected('writable');
       await eventually('all keys to be moved', async () => assert.equal(await count('new/'), 200));
-    }).finally(() => Object.assign(vscode.window, { showInputBox }));
+    });
     assert.match(
       dialogs[0]?.message ?? '',
       new RegExp(`^Moving keys on 'Writable' was interrupted .*: ${left} keys\\.$`),

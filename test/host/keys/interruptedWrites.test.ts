@@ -8,8 +8,8 @@ import { linksOf } from '../../../src/core/writes/objectIdentities';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { ownedObjects } from '../../support/ownedObjects';
-import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { replaceInWindow, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { pressButton } from '../shownParts';
 import { startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -19,16 +19,14 @@ const connectionId = 'interrupted';
 
 describe('a change of many keys that loses its cluster', function () {
   this.timeout(180_000);
-  const { showInformationMessage, showWarningMessage, showErrorMessage, withProgress } = vscode.window;
+  const { withProgress } = vscode.window;
   let cluster: TestCluster;
   let proxy: TcpProxy;
   /** Messages, questions and titles of progress. They stay open until a test answers them. */
   let shown: { readonly text: string; answer(button: string): void }[];
 
   before(async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     cluster = await startTestCluster();
     proxy = await startTcpProxy(cluster.etcd.members[0]?.port ?? 0);
     await setConnections([{ id: connectionId, name: 'Interrupted', endpoints: [`http://127.0.0.1:${proxy.port}`] }]);
@@ -41,13 +39,8 @@ describe('a change of many keys that loses its cluster', function () {
       void show(options.title ?? '');
       return withProgress(options, task);
     };
-    Object.assign(vscode.window, {
-      ...{ showInformationMessage: show, showWarningMessage: show, showErrorMessage: show },
-      withProgress: showProgress,
-    });
-  });
-  afterEach(async () => {
-    Object.assign(vscode.window, { showInformationMessage, showWarningMessage, showErrorMessage, withProgress });
+    scriptDialogs({ information: show, warning: show, error: show });
+    replaceInWindow({ withProgress: showProgress });
   });
   after(async () => {
     await cluster?.stop();

@@ -8,9 +8,9 @@ import { RecentWrites } from '../../../src/vscode/shared/writes/recentWrites';
 import { eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { pressButton } from '../shownParts';
 import {
-  answering,
   closeEditors,
   openEditor,
   startTestCluster,
@@ -38,10 +38,9 @@ describe('creating and deleting keys', function () {
     answers: readonly string[],
     task: () => Promise<T>,
   ) => {
-    const original = vscode.window.showInputBox;
     let asked: vscode.InputBoxOptions | undefined;
-    Object.assign(vscode.window, {
-      showInputBox: async (options: vscode.InputBoxOptions) => {
+    const endScript = scriptDialogs({
+      input: async (options: vscode.InputBoxOptions) => {
         asked = options;
         // As the box does: a text with an error cannot be accepted.
         const problem = await options.validateInput?.(text);
@@ -52,7 +51,7 @@ describe('creating and deleting keys', function () {
     try {
       return { ...(await answering(context, answers, task)), asked };
     } finally {
-      Object.assign(vscode.window, { showInputBox: original });
+      endScript();
     }
   };
 
@@ -80,14 +79,9 @@ describe('creating and deleting keys', function () {
     await run(commands.showHistory, key('/history'));
     await cluster.etcd.etcdctl(['compact', String(now.revision)]);
     const messages: string[] = [];
-    const original = vscode.window.showInformationMessage;
-    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
-    try {
-      await pressButton(String(revision));
-      await eventually('the message', () => messages.length > 0);
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage: original });
-    }
+    scriptDialogs({ information: collectIn(messages) });
+    await pressButton(String(revision));
+    await eventually('the message', () => messages.length > 0);
     assert.deepEqual(messages, [
       `Revision ${revision} was compacted and can no longer be read. It was removed from the history.`,
     ]);
@@ -100,14 +94,9 @@ describe('creating and deleting keys', function () {
     await run(commands.showHistory, key('/browsed'));
     await cluster.etcd.etcdctl(['compact', String(later.revision)]);
     const messages: string[] = [];
-    const original = vscode.window.showErrorMessage;
-    Object.assign(vscode.window, { showErrorMessage: async (message: string) => void messages.push(message) });
-    try {
-      await pressButton('Browse Here');
-      await eventually('the message', () => assert.match(messages.join(), new RegExp(`${revision}.*compacted`)));
-    } finally {
-      Object.assign(vscode.window, { showErrorMessage: original });
-    }
+    scriptDialogs({ error: collectIn(messages) });
+    await pressButton('Browse Here');
+    await eventually('the message', () => assert.match(messages.join(), new RegExp(`${revision}.*compacted`)));
   });
 
   describe('a new key', () => {
@@ -246,8 +235,8 @@ describe('creating and deleting keys', function () {
       const { dialogs } = await answering(this, ['Delete Key', undefined], async () => {
         const answered = vscode.window.showWarningMessage;
         // Somebody writes while the user reads the question.
-        Object.assign(vscode.window, {
-          showWarningMessage: async (...args: Parameters<typeof answered>) => {
+        scriptDialogs({
+          warning: async (...args: Parameters<typeof answered>) => {
             await cluster.put('/delete/busy', 'two');
             return answered(...args);
           },
@@ -283,8 +272,7 @@ describe('creating and deleting keys', function () {
     const object = JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a' } });
     const { revision } = await cluster.put(name, object);
     const messages: string[] = [];
-    const original = vscode.window.showInformationMessage;
-    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
+    const endScript = scriptDialogs({ information: collectIn(messages) });
     try {
       await cluster.put(name, object.slice(0, 30));
       await answering(this, ['Restore Key'], () => run(commands.restoreRevision, { ...key(name), revision }));
@@ -293,7 +281,7 @@ describe('creating and deleting keys', function () {
       await cluster.put(name, object);
       await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
     } finally {
-      Object.assign(vscode.window, { showInformationMessage: original });
+      endScript();
     }
     const note = 'Controllers can take up to 30 seconds to see changes to configmaps again.';
     assert.match(messages[0] ?? '', /^Restored /);
@@ -312,18 +300,13 @@ describe('creating and deleting keys', function () {
     const file = join(folder, 'loaded.json');
     await writeFile(file, object);
     const messages: string[] = [];
-    const { showInformationMessage, showOpenDialog } = vscode.window;
-    Object.assign(vscode.window, {
-      showInformationMessage: async (message: string) => void messages.push(message),
-      showOpenDialog: async () => [vscode.Uri.file(file)],
+    scriptDialogs({
+      information: collectIn(messages),
+      open: file,
     });
-    try {
-      await cluster.put(name, object.slice(0, 30));
-      await answering(this, ['Replace', 'Save and Allow in This Window'], () => run(commands.loadValue, key(name)));
-      await eventually('a message', () => messages.length > 0);
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage, showOpenDialog });
-    }
+    await cluster.put(name, object.slice(0, 30));
+    await answering(this, ['Replace', 'Save and Allow in This Window'], () => run(commands.loadValue, key(name)));
+    await eventually('a message', () => messages.length > 0);
     assert.match(
       messages.join(),
       /^Replaced the value of .* Controllers can take up to 30 seconds to see changes to configmaps again\.$/,
@@ -384,19 +367,14 @@ describe('creating and deleting keys', function () {
       await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
       await cluster.put(name, object.replace('}}', '},"data":{"a":"b"}}'));
       const shown: unknown[][] = [];
-      const { showWarningMessage } = vscode.window;
-      Object.assign(vscode.window, {
-        showWarningMessage: async (...given: unknown[]) => (given.includes('Undo') ? 'Undo' : void shown.push(given)),
+      scriptDialogs({
+        warning: async (...given: unknown[]) => (given.includes('Undo') ? 'Undo' : void shown.push(given)),
       });
-      try {
-        await run(commands.undoLastChange, undefined);
-        await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
-        const { revision } = await cluster.put(name, object);
-        await cluster.etcd.etcdctl(['compact', String(revision)]);
-        await run(commands.undoLastChange, undefined);
-      } finally {
-        Object.assign(vscode.window, { showWarningMessage });
-      }
+      await run(commands.undoLastChange, undefined);
+      await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
+      const { revision } = await cluster.put(name, object);
+      await cluster.etcd.etcdctl(['compact', String(revision)]);
+      await run(commands.undoLastChange, undefined);
       assert.match(String(shown[0]), /^Nothing was undone.*left as it is\. You can restore.*,Show History$/);
       assert.match(String(shown[1]), /^Nothing was undone.*left as it is\. Earlier revisions were compacted/);
     });
@@ -476,8 +454,8 @@ describe('creating and deleting keys', function () {
       let isFirst = true;
       const { dialogs } = await answering(this, ['Delete 2 Keys', 'Review Again', 'Delete 3 Keys'], async () => {
         const answered = vscode.window.showWarningMessage;
-        Object.assign(vscode.window, {
-          showWarningMessage: async (...args: Parameters<typeof answered>) => {
+        scriptDialogs({
+          warning: async (...args: Parameters<typeof answered>) => {
             if (isFirst) {
               isFirst = false;
               await cluster.put('/busy/new', '');

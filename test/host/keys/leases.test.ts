@@ -5,20 +5,20 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { temporaryFolder } from '../../support/temporaryFolder';
-import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
+import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 describe('leases, and commands for values', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
-  const original = { ...vscode.window };
 
   const target = (name: string) => ({ connectionId: 'writable', key: bytesFromText(name) });
   const run = async (command: string, row: unknown) => vscode.commands.executeCommand(command, row);
   /** Chooses the first item of each list whose label matches the next expression. */
   const choosing = (...labels: readonly RegExp[]) => {
     const rest = [...labels];
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
         const label = rest.shift();
         const item = items.find(each => label?.test(each.label));
         assert.ok(item, `${label} is not among ${items.map(each => each.label).join(', ')}`);
@@ -34,23 +34,21 @@ describe('leases, and commands for values', function () {
   after(() => cluster?.stop());
   beforeEach(() => {
     messages.length = 0;
-    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
+    scriptDialogs({ information: collectIn(messages) });
   });
   afterEach(async () => {
-    const { showInformationMessage, showInputBox, showQuickPick, showSaveDialog } = original;
-    Object.assign(vscode.window, { showInformationMessage, showInputBox, showQuickPick, showSaveDialog });
     await closeEditors();
     await cluster.store.deletePrefix(bytesFromText(''));
   });
 
   it('lets a key expire, or keeps it', async () => {
     await cluster.put('/session', 'open');
-    Object.assign(vscode.window, { showInputBox: async () => '2h' });
+    scriptDialogs({ input: '2h' });
     await run(commands.setTimeToLive, target('/session'));
     const { lease = 0n } = (await cluster.get('/session')) ?? {};
     const { remaining = 0 } = (await cluster.store.leases.read(lease)) ?? {};
     assert.ok(remaining > 7000 && remaining <= 7200, String(remaining));
-    Object.assign(vscode.window, { showInputBox: async () => '' });
+    scriptDialogs({ input: '' });
     await run(commands.setTimeToLive, target('/session'));
     const kept = await cluster.get('/session');
     assert.deepEqual([valueText(kept), kept?.lease], ['open', 0n]);
@@ -65,7 +63,6 @@ describe('leases, and commands for values', function () {
     await put('/kept');
     await put('/session', lease);
     const folder = temporaryFolder();
-    const { showOpenDialog } = original;
     try {
       const file = join(folder, 'keys.jsonl');
       const records = [
@@ -74,7 +71,7 @@ describe('leases, and commands for values', function () {
         { key: '/session', value: 'same' },
       ];
       await writeFile(file, records.map(record => JSON.stringify(record)).join('\n'));
-      Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(file)] });
+      scriptDialogs({ open: file });
       const { dialogs } = await answering(this, ['Include Leased Keys…', 'Show Changes'], () =>
         run(commands.importKeys, { connectionId: 'writable' }),
       );
@@ -91,7 +88,6 @@ describe('leases, and commands for values', function () {
       assert.match(preview, /^~ \/kept {2}will be deleted in \d+ min.*, when its lease expires$/m);
       assert.match(preview, /^~ \/session {2}no longer expires$/m);
     } finally {
-      Object.assign(vscode.window, { showOpenDialog });
       await store.leases.revoke(lease);
     }
   });
@@ -99,8 +95,8 @@ describe('leases, and commands for values', function () {
   it('says how many leases have no keys, as when a client takes a new one for each write', async () => {
     const leases = await Promise.all([1, 2, 3].map(() => cluster.store.leases.grant(3600)));
     let placeHolder = '';
-    Object.assign(vscode.window, {
-      showQuickPick: async (_items: unknown, options: vscode.QuickPickOptions) => {
+    scriptDialogs({
+      pick: async (_items: unknown, options: vscode.QuickPickOptions) => {
         placeHolder = options.placeHolder ?? '';
       },
     });
@@ -123,14 +119,13 @@ describe('leases, and commands for values', function () {
       choosing(/^\/worker\/1/, /^Revoke/);
       await run(commands.showLeases, { connectionId: 'writable' });
     };
-    const { showWarningMessage } = original;
-    Object.assign(vscode.window, {
-      showWarningMessage: async () => {
+    const endScript = scriptDialogs({
+      warning: async () => {
         await attach('/worker/2');
         return 'Revoke';
       },
     });
-    await revoke().finally(() => Object.assign(vscode.window, { showWarningMessage }));
+    await revoke().finally(endScript);
     assert.deepEqual(messages, ['Nothing was deleted: keys were written in the meantime.']);
     assert.ok(await cluster.get('/worker/2'));
 
@@ -143,7 +138,7 @@ describe('leases, and commands for values', function () {
     await cluster.put('/password', 'S3cr3t');
     const directory = temporaryFolder();
     const file = join(directory, 'password');
-    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    scriptDialogs({ save: file });
     await run(commands.saveValue, target('/password'));
     assert.equal(await readFile(file, 'utf8'), 'S3cr3t');
     assert.equal((await stat(file)).mode & 0o777, 0o600);

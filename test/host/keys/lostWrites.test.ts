@@ -5,7 +5,8 @@ import { commands } from '../../../src/manifest/commands';
 import { settings } from '../../../src/manifest/ids';
 import { assertSome, eventually } from '../../support/eventually';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
-import { answering, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
+import { startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 const bytes = bytesFromText;
@@ -54,12 +55,11 @@ describe('a write that the cluster did not confirm', function () {
     isWritten: () => Promise<boolean>,
   ): Promise<readonly string[]> {
     const messages: string[] = [];
-    const { showInformationMessage, showErrorMessage } = vscode.window;
     const answer = async (message: string, ...buttons: readonly unknown[]) => {
       messages.push(message);
       return buttons.includes('Undo') ? 'Undo' : undefined;
     };
-    Object.assign(vscode.window, { showInformationMessage: answer, showErrorMessage: answer });
+    const endScript = scriptDialogs({ information: answer, error: answer });
     try {
       // The transaction names each key three to five times. The search for an API server below a prefix does so once
       // for each place.
@@ -85,7 +85,7 @@ describe('a write that the cluster did not confirm', function () {
       await eventually('the write to be undone', async () => !(await isWritten()));
       return messages;
     } finally {
-      Object.assign(vscode.window, { showInformationMessage, showErrorMessage });
+      endScript();
     }
   }
 
@@ -98,17 +98,12 @@ describe('a write that the cluster did not confirm', function () {
     await vscode.commands.executeCommand('etcdscope.keyspace.focus');
     await vscode.commands.executeCommand(commands.revealInTree, { connectionId, key: bytes('/row') });
     const messages: string[] = [];
-    const { showInformationMessage } = vscode.window;
-    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
-    try {
-      // As the key binding of the etcd view does.
-      const { dialogs } = await answering(this, [], async () =>
-        vscode.commands.executeCommand(commands.undoLastChange, 'focused'),
-      );
-      assert.deepEqual(dialogs, []);
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage });
-    }
+    scriptDialogs({ information: collectIn(messages) });
+    // As the key binding of the etcd view does.
+    const { dialogs } = await answering(this, [], async () =>
+      vscode.commands.executeCommand(commands.undoLastChange, 'focused'),
+    );
+    assert.deepEqual(dialogs, []);
     assert.deepEqual(messages, ["There is no change to undo on 'Lossy'. Only those of this window can be undone."]);
     assert.equal(await cluster.get('/theirs'), undefined);
   });

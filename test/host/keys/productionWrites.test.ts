@@ -8,8 +8,8 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { replaceFound, searchValues } from '../search/replaceInValues';
 import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -36,16 +36,6 @@ describe('a production connection', function () {
   let otherEtcd: RunningEtcd;
   let other: EtcdStore;
   let folder: string;
-  const { showErrorMessage, showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } =
-    vscode.window;
-  const original = {
-    showErrorMessage,
-    showInformationMessage,
-    showInputBox,
-    showOpenDialog,
-    showQuickPick,
-    showWarningMessage,
-  };
 
   const production = { connectionId: 'production' };
   const key = (name: string) => ({ ...production, key: bytesFromText(name) });
@@ -57,14 +47,14 @@ describe('a production connection', function () {
     const typed: string[] = [];
     const errors: string[] = [];
     const rest = [...choices];
-    Object.assign(vscode.window, {
-      showWarningMessage: async (_message: string, _options: vscode.MessageOptions, first?: string) => {
+    const endScript = scriptDialogs({
+      warning: async (_message: string, _options: vscode.MessageOptions, first?: string) => {
         await whileAsked?.();
         return first;
       },
-      showErrorMessage: async (message: string) => void errors.push(message),
-      showInformationMessage: async () => undefined,
-      showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => {
+      error: collectIn(errors),
+      information: async () => undefined,
+      input: async ({ placeHolder }: vscode.InputBoxOptions) => {
         if (placeHolder !== undefined || !accepts) {
           await whileTyping?.();
         }
@@ -74,25 +64,23 @@ describe('a production connection', function () {
         typed.push(placeHolder);
         return accepts ? placeHolder : undefined;
       },
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
         const label = rest.shift();
         return items.find(item => label?.test(item.label));
       },
-      showOpenDialog: async () => (file === undefined ? undefined : [vscode.Uri.file(join(folder, file))]),
+      open: async () => (file === undefined ? undefined : [vscode.Uri.file(join(folder, file))]),
     });
     try {
       await run();
       await eventually('the expected errors', () => assert.match(errors.join(), error ?? /^$/));
     } finally {
-      Object.assign(vscode.window, original);
+      endScript();
     }
     return typed;
   }
 
   before(async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     folder = temporaryFolder();
     await writeFile(join(folder, 'value'), 'new');
     await writeFile(join(folder, 'keys.jsonl'), '{"key":"/a/1","value":"new"}');

@@ -10,8 +10,9 @@ import { extensionId } from '../../../src/manifest/ids';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import { chooseAction, reportAfter, reportAfterFilter, showComparison } from '../shownParts';
-import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { connectSoon, setConnections, untilConnected } from '../testConnections';
 
 /** What `viewItem` can be in the views that permit several rows. Those of connections: see the test about them. */
@@ -49,7 +50,6 @@ describe('several selected rows', function () {
   let cluster: TestCluster;
   let otherEtcd: RunningEtcd;
   let other: EtcdStore;
-  const { showInformationMessage, showInputBox, showQuickPick, showSaveDialog } = vscode.window;
   const messages: string[] = [];
 
   const key = (name: string, connectionId = 'writable') => ({ connectionId, key: bytesFromText(name) });
@@ -58,8 +58,8 @@ describe('several selected rows', function () {
   const run = async (command: string, ...rows: readonly object[]) =>
     vscode.commands.executeCommand(command, rows[0], rows);
   const choosing = (label: RegExp) =>
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(item => label.test(item.label)),
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items.find(item => label.test(item.label)),
     });
 
   before(async () => {
@@ -82,7 +82,7 @@ describe('several selected rows', function () {
   });
   beforeEach(async () => {
     messages.length = 0;
-    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
+    scriptDialogs({ information: collectIn(messages) });
     await cluster.store.deletePrefix(bytesFromText(''));
     await other.deletePrefix(bytesFromText(''));
     for (const name of ['/a', '/a2', '/b/1', '/b/2', '/c']) {
@@ -90,7 +90,6 @@ describe('several selected rows', function () {
     }
   });
   afterEach(async () => {
-    Object.assign(vscode.window, { showInformationMessage, showInputBox, showQuickPick, showSaveDialog });
     await closeEditors();
   });
 
@@ -101,7 +100,7 @@ describe('several selected rows', function () {
 
   const compareWithOther = async () => {
     choosing(/^Other$/);
-    Object.assign(vscode.window, { showInputBox: async () => '' });
+    scriptDialogs({ input: '' });
     await showComparison({ connectionId: 'writable' });
   };
 
@@ -134,16 +133,13 @@ describe('several selected rows', function () {
   });
 
   it('leaves a key that was written after the question', async () => {
-    const { showWarningMessage } = vscode.window;
-    Object.assign(vscode.window, {
-      showWarningMessage: async () => {
+    scriptDialogs({
+      warning: async () => {
         await cluster.put('/a', 'newer');
         return 'Delete 2 Keys';
       },
     });
-    await run(commands.deleteKeys, key('/a'), key('/c')).finally(() =>
-      Object.assign(vscode.window, { showWarningMessage }),
-    );
+    await run(commands.deleteKeys, key('/a'), key('/c'));
     assert.equal(valueText(await cluster.get('/a')), 'newer');
     await eventually('the message about the changed key', () =>
       assertSome(messages, message =>
@@ -154,8 +150,7 @@ describe('several selected rows', function () {
 
   it('are refused on a read-only connection, and from two connections', async () => {
     const errors: string[] = [];
-    const { showErrorMessage } = vscode.window;
-    Object.assign(vscode.window, { showErrorMessage: async (message: string) => void errors.push(message) });
+    const endScript = scriptDialogs({ error: collectIn(errors) });
     try {
       await run(commands.deleteKeys, key('/a', 'frozen'), key('/c', 'frozen'));
       await eventually('an error', () => errors.length > 0);
@@ -163,7 +158,7 @@ describe('several selected rows', function () {
       await run(commands.deleteKeys, key('/a'), key('/a', 'other'));
       assert.deepEqual(messages, ['Select keys of one connection only.']);
     } finally {
-      Object.assign(vscode.window, { showErrorMessage });
+      endScript();
     }
     assert.equal((await names()).length, 5);
   });
@@ -171,7 +166,7 @@ describe('several selected rows', function () {
   it('are copied to another cluster, without keys that only begin like them', async function () {
     await other.put(bytesFromText('/b/1'), bytesFromText('other'));
     choosing(/^Other$/);
-    Object.assign(vscode.window, { showInputBox: async ({ value }: vscode.InputBoxOptions) => value });
+    scriptDialogs({ input: async ({ value }: vscode.InputBoxOptions) => value });
     const copy = () => run(commands.copyToConnection, key('/a'), directory('/b/'));
     const { dialogs } = await answering(this, ['Copy'], copy);
     assert.equal(dialogs[0]?.message, 'Copy 3 keys to Other?');
@@ -186,7 +181,7 @@ describe('several selected rows', function () {
     const folder = temporaryFolder();
     const file = join(folder, 'keys.jsonl');
     choosing(/^JSON Lines$/);
-    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    scriptDialogs({ save: file });
     await run(commands.exportKeys, key('/a'), key('/c'), directory('/b/'));
     const lines = (await readFile(file, 'utf8')).trim().split('\n');
     assert.deepEqual(
@@ -207,7 +202,7 @@ describe('several selected rows', function () {
   it('are restored together from an earlier revision, and nothing else', async function () {
     const { revision } = await cluster.put('/c', 'value of /c');
     await cluster.store.deletePrefix(bytesFromText('/'));
-    Object.assign(vscode.window, { showInputBox: async () => String(revision) });
+    scriptDialogs({ input: async () => String(revision) });
     await vscode.commands.executeCommand(commands.browseAtRevision, { connectionId: 'writable' });
     try {
       await run(commands.deleteKeys, directory('/b/'));
@@ -242,7 +237,7 @@ describe('several selected rows', function () {
   it('are exported for kubectl apply together', async () => {
     const folder = temporaryFolder();
     const file = join(folder, 'objects.yaml');
-    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    scriptDialogs({ save: file });
     const objects = ['one', 'two', 'three'].map(name => `/registry/configmaps/default/${name}`);
     for (const name of objects) {
       const metadata = { name: name.split('/').at(-1), namespace: 'default' };
@@ -289,7 +284,7 @@ describe('several selected rows', function () {
     await cluster.store.deletePrefix(bytesFromText('/'));
     const typed = [String(revision), '/'];
     choosing(/^Writable at a Revision/);
-    Object.assign(vscode.window, { showInputBox: async () => typed.shift() ?? '/' });
+    scriptDialogs({ input: async () => typed.shift() ?? '/' });
     await showComparison({ connectionId: 'writable' });
     await reportAfterFilter('/b/');
     await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore These Keys…'));
@@ -300,7 +295,7 @@ describe('several selected rows', function () {
     const rows = ['other', 'frozen'].map(connectionId => ({ kind: 'connection', connectionId }));
     const isConnected = async (id: string) => (await connectSoon(id)) === true;
     await run(commands.disconnect, ...rows);
-    Object.assign(vscode.window, { showInputBox: async () => '1' });
+    scriptDialogs({ input: '1' });
     await run(commands.connect, ...rows);
     assert.ok((await isConnected('other')) && (await isConnected('frozen')));
   });

@@ -5,7 +5,7 @@ import { collectMembers } from '../../../src/core/health/collectMembers';
 import { commands } from '../../../src/manifest/commands';
 import type { AnyReport } from '../../../src/report/reportView';
 import { assertSome, eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
+import { scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { pressButton, shownReport } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
@@ -13,8 +13,6 @@ import { setConnections, untilConnected } from '../testConnections';
 describe('the tab of a long change', function () {
   this.timeout(120_000);
   let cluster: TestCluster;
-  const { showErrorMessage, showInformationMessage, showInputBox, showQuickPick, showWarningMessage } = vscode.window;
-  const original = { showErrorMessage, showInformationMessage, showInputBox, showQuickPick, showWarningMessage };
   const { now } = Date;
   const writable = { connectionId: 'writable' };
   const key = bytesFromText('/key');
@@ -27,9 +25,7 @@ describe('the tab of a long change', function () {
   let whileAsked: () => unknown;
 
   before(async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     cluster = await startTestCluster();
   });
   after(() => cluster?.stop());
@@ -47,12 +43,12 @@ describe('the tab of a long change', function () {
       await whileAsked();
       return second;
     };
-    Object.assign(vscode.window, {
-      showErrorMessage: async (text: string) => void shown.push(text),
-      showInformationMessage: showMessage,
-      showWarningMessage: showMessage,
-      showQuickPick: async ([first]: readonly vscode.QuickPickItem[]) => first,
-      showInputBox: async ({ prompt = '' }: vscode.InputBoxOptions) => {
+    scriptDialogs({
+      error: async (text: string) => void shown.push(text),
+      information: showMessage,
+      warning: showMessage,
+      pick: async ([first]: readonly vscode.QuickPickItem[]) => first,
+      input: async ({ prompt = '' }: vscode.InputBoxOptions) => {
         shown.push(prompt);
         return typed.shift();
       },
@@ -60,7 +56,6 @@ describe('the tab of a long change', function () {
   });
   afterEach(async () => {
     Date.now = now;
-    Object.assign(vscode.window, original);
     await closeEditors();
   });
 

@@ -10,8 +10,9 @@ import { assertSome, eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
 import { readerSource } from '../../support/sources';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { chooseAction, pressButton, reportAfter, showComparison, shownReport } from '../shownParts';
-import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
 
@@ -66,21 +67,20 @@ describe('comparing and restoring', function () {
     if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
       skip(context, 'questions can only be answered for an extension under development');
     }
-    const { showQuickPick, showInputBox } = vscode.window;
     const offered: string[][] = [];
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+    const endScript = scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
         offered.push(items.map(({ label }) => label));
         return items.find(({ label }) => label === connectionName);
       },
       // First on the own side, then on the other one.
-      showInputBox: async () => '/compare/',
+      input: '/compare/',
     });
     try {
       const target = { connectionId: snapshotId() };
       await showComparison(target);
     } finally {
-      Object.assign(vscode.window, { showQuickPick, showInputBox });
+      endScript();
     }
     return offered;
   };
@@ -130,22 +130,17 @@ describe('comparing and restoring', function () {
       connect: async () => undefined,
       reader: async () => reader,
     } as unknown as Connections;
-    const { showQuickPick, showInputBox } = vscode.window;
     const sides = async (revision: string) => {
       const answers = [revision, ''];
-      Object.assign(vscode.window, {
-        showQuickPick: async ([item]: readonly vscode.QuickPickItem[]) => item,
-        showInputBox: async () => answers.shift(),
+      scriptDialogs({
+        pick: async ([item]: readonly vscode.QuickPickItem[]) => item,
+        input: async () => answers.shift(),
       });
       const request = await askComparison(connections, { connectionId: 'writable' });
       return [request?.left.revision, request?.right.revision];
     };
-    try {
-      assert.deepEqual(await sides('1463'), [1462n, 1463n]);
-      assert.deepEqual(await sides('1400'), [1400n, 1462n]);
-    } finally {
-      Object.assign(vscode.window, { showQuickPick, showInputBox });
-    }
+    assert.deepEqual(await sides('1463'), [1462n, 1463n]);
+    assert.deepEqual(await sides('1400'), [1400n, 1462n]);
   });
 
   it('restores all that differ after one question, leaves new keys alone, and can be undone', async function () {
@@ -203,10 +198,9 @@ describe('comparing and restoring', function () {
 
   it('asks again where somebody else writes meanwhile, and writes nothing unseen', async () => {
     let asked = 0;
-    const original = vscode.window.showWarningMessage;
     const details: string[] = [];
-    Object.assign(vscode.window, {
-      showWarningMessage: async (_: string, { detail = '' }: vscode.MessageOptions) => {
+    scriptDialogs({
+      warning: async (_: string, { detail = '' }: vscode.MessageOptions) => {
         details.push(detail);
         assert.match(tabs().at(-1)?.label ?? '', /^raced: Writable @ \d+ ↔ Writable @ \d+$/);
         if (++asked === 1) {
@@ -216,27 +210,18 @@ describe('comparing and restoring', function () {
         return undefined;
       },
     });
-    try {
-      assert.equal(await restore('raced'), false);
-    } finally {
-      Object.assign(vscode.window, { showWarningMessage: original });
-    }
+    assert.equal(await restore('raced'), false);
     assert.equal(asked, 2);
     assert.match(details[1] ?? '', /changed at revision \d+ in the meantime\. Nothing has been written yet/);
     assert.equal(valueText(await get('raced')), 'newer');
   });
 
   it('wants the name typed for production', async function () {
-    const { showInputBox } = vscode.window;
-    Object.assign(vscode.window, { showInputBox: async () => 'Productio' });
-    try {
-      await answering(this, ['Restore Key'], async () => {
-        const isRestored = await restore('raced', 'production');
-        assert.equal(isRestored, false);
-      });
-    } finally {
-      Object.assign(vscode.window, { showInputBox });
-    }
+    scriptDialogs({ input: 'Productio' });
+    await answering(this, ['Restore Key'], async () => {
+      const isRestored = await restore('raced', 'production');
+      assert.equal(isRestored, false);
+    });
     assert.equal(valueText(await get('raced')), 'new');
   });
 

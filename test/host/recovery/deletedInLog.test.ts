@@ -9,16 +9,9 @@ import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { LogWriter, message, put } from '../../unit/core/snapshot/logWriter';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { pressButton, reportAfter } from '../shownParts';
-import {
-  answering,
-  closeEditors,
-  openEditor,
-  startTestCluster,
-  type TestCluster,
-  uriOf,
-  valueText,
-} from '../testCluster';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf, valueText } from '../testCluster';
 import { untilConnected } from '../testConnections';
 
 describe('the write-ahead log of a member', function () {
@@ -26,7 +19,6 @@ describe('the write-ahead log of a member', function () {
   let cluster: TestCluster;
   let folder: string;
   let offered: readonly string[] = [];
-  const { showQuickPick } = vscode.window;
   const connectionId = () => snapshotEntry(folder, []).id;
 
   before(async () => {
@@ -40,8 +32,8 @@ describe('the write-ahead log of a member', function () {
     folder = temporaryFolder();
     // While the server writes to it.
     await cp(cluster.etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
         offered = items.map(({ label }) => label);
         return items.find(({ label }) => label === 'Writable');
       },
@@ -49,7 +41,6 @@ describe('the write-ahead log of a member', function () {
     assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(folder)), true);
   });
   after(async () => {
-    Object.assign(vscode.window, { showQuickPick });
     await closeEditors();
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: connectionId() });
     await cluster?.stop();

@@ -16,8 +16,9 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { reportAfter, showComparison } from '../shownParts';
-import { answering, closeEditors, startTestCluster, type TestCluster } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 const bytes = bytesFromText;
@@ -28,7 +29,6 @@ describe('environments that are prefixes', function () {
   let otherEtcd: RunningEtcd;
   let proxy: TcpProxy;
   let other: EtcdStore;
-  const { showErrorMessage, showInformationMessage, showInputBox, showQuickPick } = vscode.window;
   /** What was shown, each with the labels of its buttons. */
   const messages: string[] = [];
   /** The buttons to press in the next messages that have them. */
@@ -68,7 +68,7 @@ describe('environments that are prefixes', function () {
       beforePress?.();
       return presses.shift();
     };
-    Object.assign(vscode.window, { showErrorMessage: answer, showInformationMessage: answer });
+    scriptDialogs({ error: answer, information: answer });
     await cluster.store.deletePrefix(bytes(''));
     await other.deletePrefix(bytes(''));
     await cluster.put('/shop/staging/db', '{"url":"postgres://u:p@db.staging.internal/shop"}');
@@ -79,7 +79,6 @@ describe('environments that are prefixes', function () {
     await other.put(bytes('/shop/legacy'), bytes('old'));
   });
   afterEach(async () => {
-    Object.assign(vscode.window, { showErrorMessage, showInformationMessage, showInputBox, showQuickPick });
     await vscode.workspace
       .getConfiguration(settings.section)
       .update(settings.protobufTypes, undefined, vscode.ConfigurationTarget.Global);
@@ -92,9 +91,9 @@ describe('environments that are prefixes', function () {
   };
   const choosing = (label: RegExp, ...typed: readonly string[]) => {
     const rest = [...typed];
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(item => label.test(item.label)),
-      showInputBox: async ({ validateInput }: vscode.InputBoxOptions) => {
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items.find(item => label.test(item.label)),
+      input: async ({ validateInput }: vscode.InputBoxOptions) => {
         const text = rest.shift() ?? '';
         assert.equal(await validateInput?.(text), undefined);
         return text;
@@ -249,7 +248,7 @@ describe('environments that are prefixes', function () {
     );
     assert.match(messages[0] ?? '', /Copied 128 of 300 keys to production\. .* \| Retry \| Undo$/);
     assert.equal((await contents(other, '/many/')).length, 300);
-    Object.assign(vscode.window, { showInputBox: async () => 'production' });
+    scriptDialogs({ input: 'production' });
     await answering(this, ['Undo'], run(commands.undoLastChange));
     assert.equal((await contents(other, '/many/')).length, 0);
   });

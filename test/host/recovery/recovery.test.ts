@@ -12,8 +12,9 @@ import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { pressButton, reportAfter } from '../shownParts';
-import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -41,8 +42,7 @@ describe('bringing back what was deleted', function () {
   /** Exports a target, or the listed differences, to a file, and returns its text. */
   const exported = async (context: Mocha.Context, answer?: string, target?: object) => {
     const file = join(directory, `${answer}.yaml`);
-    const { showSaveDialog } = vscode.window;
-    Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
+    const endScript = scriptDialogs({ save: file });
     try {
       await answering(context, answer ? [answer] : [], async () =>
         target
@@ -54,7 +54,7 @@ describe('bringing back what was deleted', function () {
         () => vscode.window.activeTextEditor?.document.uri.path === vscode.Uri.file(file).path,
       );
     } finally {
-      Object.assign(vscode.window, { showSaveDialog });
+      endScript();
     }
     assert.equal((await stat(file)).mode & 0o777, 0o600);
     return readFile(file, 'utf8');
@@ -119,18 +119,17 @@ describe('bringing back what was deleted', function () {
     await store.delete(bytes('/foreign/session'));
     const { id } = snapshotEntry(path, []);
     assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path)), true);
-    const { showQuickPick, showInformationMessage } = vscode.window;
     const said: string[] = [];
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
-      showInformationMessage: async (message: string) => void said.push(message),
+    const endScript = scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
+      information: async (message: string) => void said.push(message),
     });
     try {
       await answering(this, [], async () =>
         vscode.commands.executeCommand(commands.restoreFrom, { connectionId: id, prefix: bytes('/foreign/') }),
       );
     } finally {
-      Object.assign(vscode.window, { showQuickPick, showInformationMessage });
+      endScript();
       await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: id });
     }
     assert.match(said.join(), /nothing to restore\. Not restored, because they had a lease/);
@@ -246,10 +245,9 @@ describe('bringing back what was deleted', function () {
     await symlink(etcd, join(programs, 'etcd'));
     await symlink(etcdutl, join(programs, 'etcdutl'));
     const path = process.env.PATH;
-    const { showInformationMessage } = vscode.window;
     let said = '';
-    Object.assign(vscode.window, {
-      showInformationMessage: async (message: string) => {
+    scriptDialogs({
+      information: async (message: string) => {
         said = message;
       },
     });
@@ -273,7 +271,6 @@ describe('bringing back what was deleted', function () {
       await eventually('its folder to be removed', async () => !(await folders()).includes(folder));
     } finally {
       process.env.PATH = path;
-      Object.assign(vscode.window, { showInformationMessage });
     }
   });
 });

@@ -14,6 +14,7 @@ import type { Services } from '../../../src/vscode/shared/services';
 import type { RecentWrite } from '../../../src/vscode/shared/writes/recentWrites';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
+import { scriptDialogs } from '../scriptedDialogs';
 import { closeEditors } from '../testCluster';
 import { servicesOver } from '../testServices';
 
@@ -31,7 +32,6 @@ describe('what happens to restored keys afterwards', function () {
   let controller: EtcdStore;
   let messages: string[];
   let answer: string | undefined;
-  const { showInformationMessage, showWarningMessage } = vscode.window;
 
   beforeEach(async () => {
     etcd = await startEtcd();
@@ -47,10 +47,9 @@ describe('what happens to restored keys afterwards', function () {
         answer = undefined;
         return chosen;
       };
-    Object.assign(vscode.window, { showInformationMessage: show('info'), showWarningMessage: show('warning') });
+    scriptDialogs({ information: show('info'), warning: show('warning') });
   });
   afterEach(async () => {
-    Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
     await closeEditors();
     store?.close();
     controller?.close();

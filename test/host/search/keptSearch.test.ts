@@ -6,8 +6,9 @@ import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { putTogether } from '../../support/putTogether';
 import { quickPickOf } from '../connections/quickInput';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import { reportAfter, reportAfterFilter, shownReport } from '../shownParts';
-import { answering, closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 describe('the keys that a search has kept', function () {
   this.timeout(90_000);
@@ -186,23 +187,17 @@ describe('the keys that a search has kept', function () {
     await closeEditors();
     const { revision } = await cluster.put('/later', '');
     await cluster.etcd.etcdctl(['compact', String(revision)]);
-    const { showInformationMessage } = vscode.window;
-    try {
-      const shown = await new Promise<string>(resolve => {
-        Object.assign(vscode.window, { showInformationMessage: async (message: string) => resolve(message) });
-        void vscode.commands.executeCommand(commands.openKey, target);
-      });
-      assert.match(shown, /history is compacted/);
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage });
-    }
+    const shown = await new Promise<string>(resolve => {
+      scriptDialogs({ information: async (message: string) => resolve(message) });
+      void vscode.commands.executeCommand(commands.openKey, target);
+    });
+    assert.match(shown, /history is compacted/);
   });
 
   it('can be gone when they are opened, which offers their history', async () => {
-    const { showInformationMessage } = vscode.window;
     try {
       const shown = await new Promise(resolve => {
-        Object.assign(vscode.window, { showInformationMessage: async (...args: unknown[]) => resolve(args) });
+        scriptDialogs({ information: async (...args: unknown[]) => resolve(args) });
         void vscode.commands.executeCommand(commands.openKey, {
           connectionId: 'writable',
           key: bytesFromText('/gone'),
@@ -210,7 +205,6 @@ describe('the keys that a search has kept', function () {
       });
       assert.match(String(shown), /^'\/gone' does not exist in 'Writable'.*,Show History$/);
     } finally {
-      Object.assign(vscode.window, { showInformationMessage });
       await closeEditors();
     }
   });

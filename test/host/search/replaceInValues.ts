@@ -1,10 +1,10 @@
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { repeatUntilEnd } from '../connections/quickInput';
+import { replaceInWindow, scriptDialogs } from '../scriptedDialogs';
 
 /** Searches for a text in values as a person does. */
 export async function searchValues(target: unknown, text: string): Promise<void> {
-  const { createQuickPick } = vscode.window;
   const nothing = () => ({ dispose: () => undefined });
   let accept = () => {};
   const pick = {
@@ -24,11 +24,11 @@ export async function searchValues(target: unknown, text: string): Promise<void>
     hide: () => {},
     dispose: () => {},
   };
-  Object.assign(vscode.window, { createQuickPick: () => pick });
+  const endScript = replaceInWindow({ createQuickPick: () => pick });
   try {
     await vscode.commands.executeCommand(commands.searchValues, target);
   } finally {
-    Object.assign(vscode.window, { createQuickPick });
+    endScript();
   }
 }
 
@@ -49,13 +49,12 @@ export async function applyReplacements(command: string, ...rest: readonly unkno
 /** Searches for a text, and replaces it wherever it was found. Types whatever confirms the change. */
 export async function replaceInValues(target: unknown, text: string, replacement: string): Promise<void> {
   await searchValues(target, text);
-  const { showInputBox } = vscode.window;
-  Object.assign(vscode.window, {
-    showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => placeHolder ?? replacement,
+  const endScript = scriptDialogs({
+    input: async ({ placeHolder }: vscode.InputBoxOptions) => placeHolder ?? replacement,
   });
   try {
     await replaceFound();
   } finally {
-    Object.assign(vscode.window, { showInputBox });
+    endScript();
   }
 }

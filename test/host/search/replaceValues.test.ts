@@ -4,7 +4,8 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { commands } from '../../../src/manifest/commands';
 import { keyScheme } from '../../../src/manifest/ids';
-import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
+import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { applyReplacements, replaceInValues } from './replaceInValues';
 
 const connectionId = 'writable';
@@ -67,34 +68,29 @@ describe('replacing in values', function () {
     for (const name of names) {
       await cluster.put(name, 'höst=old\r\nold\n');
     }
-    const { showInformationMessage, showInputBox, showWarningMessage } = vscode.window;
     const questions: string[] = [];
     const messages: string[] = [];
     const values = async () => new Set(await Promise.all(names.map(async name => valueText(await cluster.get(name)))));
-    Object.assign(vscode.window, {
-      showWarningMessage: async (message: string, _options: vscode.MessageOptions, first?: string) => {
+    scriptDialogs({
+      warning: async (message: string, _options: vscode.MessageOptions, first?: string) => {
         questions.push(message);
         if (questions.length === 1) {
           await cluster.put('/many/7', 'theirs');
         }
         return first;
       },
-      showInformationMessage: async (message: string) => void messages.push(message),
-      showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => placeHolder,
+      information: collectIn(messages),
+      input: async ({ placeHolder }: vscode.InputBoxOptions) => placeHolder,
     });
-    try {
-      await replaceInValues({ connectionId, prefix: bytesFromText('/many/') }, 'old', 'new');
-      assert.deepEqual(questions, ['Replace in 60 keys?']);
-      assert.deepEqual(openKeys(), []);
-      assert.deepEqual(messages, [
-        "Replaced in 59 of 60 keys. Left as they were, because another client has written them in the meantime: '/many/7'.",
-      ]);
-      assert.deepEqual(await values(), new Set(['höst=new\r\nnew\n', 'theirs']));
-      await vscode.commands.executeCommand(commands.undoLastChange);
-      assert.deepEqual(await values(), new Set(['höst=old\r\nold\n', 'theirs']));
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage, showInputBox, showWarningMessage });
-    }
+    await replaceInValues({ connectionId, prefix: bytesFromText('/many/') }, 'old', 'new');
+    assert.deepEqual(questions, ['Replace in 60 keys?']);
+    assert.deepEqual(openKeys(), []);
+    assert.deepEqual(messages, [
+      "Replaced in 59 of 60 keys. Left as they were, because another client has written them in the meantime: '/many/7'.",
+    ]);
+    assert.deepEqual(await values(), new Set(['höst=new\r\nnew\n', 'theirs']));
+    await vscode.commands.executeCommand(commands.undoLastChange);
+    assert.deepEqual(await values(), new Set(['höst=old\r\nold\n', 'theirs']));
   });
 
   it('writes a single key, and leaves nothing unsaved behind', async function () {
@@ -159,11 +155,10 @@ describe('replacing in values', function () {
     await put('web', '{"host":"web.staging.example","url":"https:\\/\\/staging.example"}');
     await put('database', 'host: db.staging.example\r\nuser: old\r\n');
     await put('port', '80');
-    const { showInputBox } = vscode.window;
     const inputs: string[] = [];
     const answers = ['/shop/qa/', 'staging → qa, old → new'];
-    Object.assign(vscode.window, {
-      showInputBox: async ({ value = '' }: vscode.InputBoxOptions) => {
+    const endScript = scriptDialogs({
+      input: async ({ value = '' }: vscode.InputBoxOptions) => {
         inputs.push(value);
         return answers.shift();
       },
@@ -179,7 +174,7 @@ describe('replacing in values', function () {
       );
       assert.match(dialogs[0]?.detail ?? '', /Copies with changed values: 2 keys/);
     } finally {
-      Object.assign(vscode.window, { showInputBox });
+      endScript();
     }
     assert.deepEqual(inputs, ['/shop/staging/', 'staging → qa']);
     assert.deepEqual(await contents('/shop/qa/'), [
@@ -193,12 +188,11 @@ describe('replacing in values', function () {
 
   /** Confirms by typing, if many keys change. */
   async function undo(context: Mocha.Context): Promise<void> {
-    const { showInputBox } = vscode.window;
-    Object.assign(vscode.window, { showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => placeHolder });
+    const endScript = scriptDialogs({ input: async ({ placeHolder }: vscode.InputBoxOptions) => placeHolder });
     try {
       await answering(context, ['Undo'], async () => vscode.commands.executeCommand(commands.undoLastChange));
     } finally {
-      Object.assign(vscode.window, { showInputBox });
+      endScript();
     }
   }
 });

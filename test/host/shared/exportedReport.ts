@@ -5,6 +5,7 @@ import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { scriptDialogs } from '../scriptedDialogs';
 import { pressButton, shownReport } from '../shownParts';
 
 /**
@@ -14,10 +15,9 @@ import { pressButton, shownReport } from '../shownParts';
 export async function exportedReport(connectionId: string, format: 'Markdown' | 'JSON'): Promise<string> {
   const directory = temporaryFolder();
   const file = join(directory, 'report');
-  const { showQuickPick, showSaveDialog } = vscode.window;
-  Object.assign(vscode.window, {
-    showSaveDialog: async () => vscode.Uri.file(file),
-    showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
+  const endScript = scriptDialogs({
+    save: file,
+    pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
   });
   try {
     await vscode.commands.executeCommand(commands.showOverview, { connectionId });
@@ -29,7 +29,7 @@ export async function exportedReport(connectionId: string, format: 'Markdown' | 
     assert.equal((await stat(file)).mode & 0o777, 0o600, 'only its owner can read it');
     return await readFile(file, 'utf8');
   } finally {
-    Object.assign(vscode.window, { showQuickPick, showSaveDialog });
+    endScript();
     await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
   }
 }

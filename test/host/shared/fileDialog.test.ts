@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { showFileDialog } from '../../../src/vscode/shared/dialogs/fileDialog';
+import { scriptDialogs } from '../scriptedDialogs';
 
 describe('a file dialog', () => {
-  const { showErrorMessage, showOpenDialog, showSaveDialog } = vscode.window;
   const here = vscode.Uri.file('/keys.yaml');
   /** A file of the user's own machine, as an extension on a remote machine sees it. */
   const elsewhere = here.with({ scheme: 'vscode-local' });
@@ -11,12 +11,11 @@ describe('a file dialog', () => {
 
   beforeEach(() => {
     errors = [];
-    Object.assign(vscode.window, { showErrorMessage: async (text: string) => void errors.push(text) });
+    scriptDialogs({ error: async (text: string) => void errors.push(text) });
   });
-  afterEach(() => Object.assign(vscode.window, { showErrorMessage, showOpenDialog, showSaveDialog }));
 
   function choose(...files: readonly vscode.Uri[]): void {
-    Object.assign(vscode.window, { showOpenDialog: async () => files, showSaveDialog: async () => files.at(-1) });
+    scriptDialogs({ open: async () => files, save: async () => files.at(-1) });
   }
 
   for (const kind of ['open', 'save'] as const) {

@@ -30,6 +30,7 @@ import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { skipOnWindows } from '../../support/windows';
+import { replaceInWindow } from '../scriptedDialogs';
 import { closeEditors, openEditor, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -62,7 +63,7 @@ async function renderedBy(task: () => Promise<unknown>, progressShown?: () => vo
       note('icons', label, description, detail);
     }
   };
-  const replaced: Partial<Record<keyof typeof vscode.window, unknown>> = {
+  const replaced = {
     showInformationMessage: message,
     showWarningMessage: message,
     showErrorMessage: message,
@@ -88,14 +89,14 @@ async function renderedBy(task: () => Promise<unknown>, progressShown?: () => vo
     showOpenDialog: async () => undefined,
     showSaveDialog: async () => undefined,
   };
-  const restore = replaceInWindow(replaced);
+  const endScript = replaceInWindow(replaced);
   try {
     await task();
     for (const pick of picks) {
       noteItems(pick.items);
     }
   } finally {
-    restore();
+    endScript();
   }
   return rendered;
 }
@@ -108,14 +109,6 @@ function assertInert(rendered: readonly Rendered[]): void {
   for (const { uri } of vscode.workspace.textDocuments) {
     assert.doesNotMatch(uri.toString(true), isLink);
   }
-}
-
-/** Replaces functions of `vscode.window`, and returns what puts them back. */
-function replaceInWindow(replaced: Partial<Record<keyof typeof vscode.window, unknown>>): () => void {
-  const names = Object.keys(replaced) as (keyof typeof vscode.window)[];
-  const original = Object.fromEntries(names.map(name => [name, vscode.window[name]]));
-  Object.assign(vscode.window, replaced);
-  return () => Object.assign(vscode.window, original);
 }
 
 /** An input that closes when the command shows it, as if the user pressed Escape. */
@@ -261,7 +254,7 @@ describe('hostile names', function () {
   it('leave what the user types and chooses as it is', async () => {
     let asked: vscode.InputBoxOptions | undefined;
     let offered: readonly vscode.QuickPickItem[] = [];
-    const restore = replaceInWindow({
+    const endScript = replaceInWindow({
       showInputBox: async (options: vscode.InputBoxOptions) => {
         asked = options;
         return options.value;
@@ -278,7 +271,7 @@ describe('hostile names', function () {
       assert.equal(await showQuickPick(items, {}), items[1]);
       assert.doesNotMatch(offered[1]?.label ?? '', isIcon);
     } finally {
-      restore();
+      endScript();
     }
     const input = createInputBox();
     input.value = hostile;
@@ -299,19 +292,15 @@ describe('hostile names', function () {
   it('show no icon of theirs in the status bar', () => {
     const { createStatusBarItem } = vscode.window;
     let item: vscode.StatusBarItem | undefined;
-    const restore = replaceInWindow({
+    replaceInWindow({
       createStatusBarItem: (...args: Parameters<typeof createStatusBarItem>) => {
         item = createStatusBarItem(...args);
         return item;
       },
     });
-    try {
-      const entry = new StatusBarEntry('etcdscope.test', 'Test', vscode.StatusBarAlignment.Left, 1);
-      entry.show({ icon: 'info', text: hostile, tooltip: '', command: { command: commands.showLog, title: '' } });
-      assert.equal(item?.text, `$(info) ${link}\\${icon}`);
-      entry.dispose();
-    } finally {
-      restore();
-    }
+    const entry = new StatusBarEntry('etcdscope.test', 'Test', vscode.StatusBarAlignment.Left, 1);
+    entry.show({ icon: 'info', text: hostile, tooltip: '', command: { command: commands.showLog, title: '' } });
+    assert.equal(item?.text, `$(info) ${link}\\${icon}`);
+    entry.dispose();
   });
 });

@@ -5,8 +5,8 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { commandList } from '../../../src/manifest/commandList';
 import { type CommandName, commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { skip } from '../../support/skip';
 import { closeUntilEnd } from '../connections/quickInput';
+import { collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -49,9 +49,7 @@ describe('every command, for a user who can read a part of the keyspace', functi
   let etcd: RunningEtcd;
 
   before(async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
+    skipIfPackaged(this);
     const permissions = [
       { prefix: '/features/', type: 'readwrite' },
       { prefix: '/shop/', type: 'read' },
@@ -90,35 +88,26 @@ describe('every command, for a user who can read a part of the keyspace', functi
     task: () => Promise<unknown>,
   ): Promise<Shown> {
     const shown: Shown = { questions: [], errors: [] };
-    const original = { ...vscode.window };
     const ask = (question: unknown) => {
       shown.questions.push(JSON.stringify(question) ?? '');
     };
     const close = async (question: unknown) => ask(question);
-    const stubs = {
-      showInputBox: async (options: vscode.InputBoxOptions) => {
+    const endScript = scriptDialogs({
+      input: async (options: vscode.InputBoxOptions) => {
         ask(options.title);
         return input;
       },
-      showQuickPick: async (_items: unknown, options: vscode.QuickPickOptions) => ask(options.title),
-      showWarningMessage: async (message: string, ...rest: readonly unknown[]) => {
+      pick: async (_items: unknown, options: vscode.QuickPickOptions) => ask(options.title),
+      warning: async (message: string, ...rest: readonly unknown[]) => {
         ask(message);
         return accepts ? rest.find(each => typeof each === 'string') : undefined;
       },
-      showOpenDialog: close,
-      showSaveDialog: close,
-      showErrorMessage: async (message: string) => void shown.errors.push(message),
-      showInformationMessage: async () => undefined,
-    };
-    const { showInputBox, showQuickPick, showWarningMessage, showOpenDialog, showSaveDialog } = original;
-    const { showErrorMessage, showInformationMessage } = original;
-    Object.assign(vscode.window, stubs);
-    try {
-      await task();
-    } finally {
-      Object.assign(vscode.window, { showInputBox, showQuickPick, showWarningMessage, showOpenDialog, showSaveDialog });
-      Object.assign(vscode.window, { showErrorMessage, showInformationMessage });
-    }
+      open: close,
+      save: close,
+      error: collectIn(shown.errors),
+      information: async () => undefined,
+    });
+    await task().finally(endScript);
     return shown;
   }
 

@@ -7,11 +7,11 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertSome, eventually } from '../../support/eventually';
-import { skip } from '../../support/skip';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { acceptUntilEnd, quickPickOf } from '../connections/quickInput';
+import { answering, collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
 import { searchValues } from '../search/replaceInValues';
-import { answering, closeEditors, openEditor, type as typeText, untilLens, uriOf } from '../testCluster';
+import { closeEditors, openEditor, type as typeText, untilLens, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 const connectionId = 'limited';
@@ -81,7 +81,6 @@ describe('a user with limited permissions', function () {
     const { ca, client } = etcd.certificates;
     const auth = { username: 'root', password: 'password' };
     const root = await openEtcd({ endpoints: etcd.endpoints, tls: { ca, ...client }, auth });
-    const { showQuickPick } = vscode.window;
     try {
       const leader = await root.leases.grant(600);
       const waiting = await root.leases.grant(600);
@@ -94,8 +93,8 @@ describe('a user with limited permissions', function () {
       await put('/private/worker-7', '', leader);
       await put('/team/addresses/10.0.3.13', '', waiting);
       const lists: (readonly vscode.QuickPickItem[])[] = [];
-      Object.assign(vscode.window, {
-        showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+      scriptDialogs({
+        pick: async (items: readonly vscode.QuickPickItem[]) => {
           lists.push(items);
           return lists.length === 1 ? items[0] : items.at(-1);
         },
@@ -121,7 +120,6 @@ describe('a user with limited permissions', function () {
       assert.match(dialogs[0]?.message ?? '', /^End the leadership of worker-7@10\.0\.3\.12 in '\/team\/mailer'\?$/);
       assert.equal(await root.get(bytesFromText(leaderKey)), undefined);
     } finally {
-      Object.assign(vscode.window, { showQuickPick });
       root.close();
     }
   });
@@ -132,12 +130,11 @@ describe('a user with limited permissions', function () {
     const uri = uriOf('/team/cluster/namespaces/shop', connectionId);
     const warnings: string[] = [];
     await answering(this, [], async () => {
-      const original = vscode.window.showWarningMessage;
       const answer = async (message: string) => {
         warnings.push(message);
         return message.startsWith('Write directly to etcd') ? 'Save and Allow in This Window' : undefined;
       };
-      Object.assign(vscode.window, { showWarningMessage: answer });
+      const endScript = scriptDialogs({ warning: answer });
       try {
         await vscode.workspace.fs.writeFile(uri, bytesFromText(JSON.stringify(namespace)));
         const document = await openEditor(uri);
@@ -147,28 +144,25 @@ describe('a user with limited permissions', function () {
           assertSome(warnings, warning => warning.startsWith('Kubernetes no longer deletes')),
         );
       } finally {
-        Object.assign(vscode.window, { showWarningMessage: original });
+        endScript();
       }
     });
     assert.match(warnings.at(-1) ?? '', /Whether it still has objects is unknown/);
   });
 
   it('is refused a replacement in keys that the user cannot write before it is typed', async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
-    const { showInformationMessage, showInputBox } = vscode.window;
+    skipIfPackaged(this);
     const messages: string[] = [];
     const typed: unknown[] = [];
-    Object.assign(vscode.window, {
-      showInformationMessage: async (message: string) => void messages.push(message),
-      showInputBox: async (options: vscode.InputBoxOptions) => void typed.push(options),
+    const endScript = scriptDialogs({
+      information: collectIn(messages),
+      input: async (options: vscode.InputBoxOptions) => void typed.push(options),
     });
     try {
       await searchValues({ connectionId }, 'maintenance');
       await vscode.commands.executeCommand(commands.replaceValues);
     } finally {
-      Object.assign(vscode.window, { showInformationMessage, showInputBox });
+      endScript();
     }
     assert.deepEqual([messages, typed], [['You have no write permission for these keys.'], []]);
     const document = await openEditor(uriOf('/notices/today', connectionId));
@@ -196,20 +190,13 @@ describe('a user with limited permissions', function () {
   });
 
   it('can browse an earlier revision', async function () {
-    if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
-      skip(this, 'dialogs can only be answered for an extension under development');
-    }
-    const { showInputBox } = vscode.window;
+    skipIfPackaged(this);
     const problems: unknown[] = [];
     const answer = async ({ validateInput }: vscode.InputBoxOptions) => {
       problems.push(await validateInput?.('2'));
     };
-    Object.assign(vscode.window, { showInputBox: answer });
-    try {
-      await vscode.commands.executeCommand(commands.browseAtRevision, { connectionId });
-    } finally {
-      Object.assign(vscode.window, { showInputBox });
-    }
+    scriptDialogs({ input: answer });
+    await vscode.commands.executeCommand(commands.browseAtRevision, { connectionId });
     assert.deepEqual(problems, [undefined]);
   });
 

@@ -5,6 +5,7 @@ import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { temporaryFolder } from '../../support/temporaryFolder';
+import { collectIn, scriptDialogs } from '../scriptedDialogs';
 import { startTestCluster, type TestCluster } from '../testCluster';
 
 /** The text of the log. VS Code has it as a document while it is visible. */
@@ -32,10 +33,9 @@ describe('the log', function () {
     await writeFile(file, 'hunter2');
     const messages: string[] = [];
     let log = '';
-    const { showOpenDialog, showErrorMessage } = vscode.window;
-    Object.assign(vscode.window, {
-      showOpenDialog: async () => [vscode.Uri.file(file)],
-      showErrorMessage: async (message: string) => void messages.push(message),
+    scriptDialogs({
+      open: file,
+      error: collectIn(messages),
     });
     try {
       await vscode.commands.executeCommand(commands.importKeys, { connectionId: 'writable' });
@@ -45,7 +45,6 @@ describe('the log', function () {
         return messages.length > 0 && log.includes('file.notAnExport');
       });
     } finally {
-      Object.assign(vscode.window, { showOpenDialog, showErrorMessage });
       await vscode.commands.executeCommand('workbench.action.closePanel');
     }
     assert.match(log, /file\.notAnExport \(line=1\), caused by SyntaxError/);

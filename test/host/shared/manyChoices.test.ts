@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { ChangeQuestion } from '../../../src/capabilities/clusterChange';
 import { confirmed } from '../../../src/vscode/shared/writes/confirmChange';
 import { acceptUntilEnd } from '../connections/quickInput';
-import { answering } from '../testCluster';
+import { answering } from '../scriptedDialogs';
 
 describe('a question with more than three choices', () => {
   it('has buttons for the default and the main one, and a list for the others', async function () {

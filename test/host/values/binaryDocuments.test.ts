@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
+import { scriptDialogs } from '../scriptedDialogs';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from '../testCluster';
 
 describe('documents of binary values', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
-  const { showQuickPick } = vscode.window;
 
   before(async () => {
     cluster = await startTestCluster();
@@ -15,13 +15,12 @@ describe('documents of binary values', function () {
   after(() => cluster?.stop());
   beforeEach(() => cluster.put('/binary', Uint8Array.of(0, 1, 254, 255)));
   afterEach(async () => {
-    Object.assign(vscode.window, { showQuickPick });
     await closeEditors();
   });
 
   const openAs = async (label: string) => {
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(item => item.label === label),
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => items.find(item => item.label === label),
     });
     await vscode.commands.executeCommand(commands.openAs, uriOf('/binary'));
     return openEditor(uriOf('/binary'));

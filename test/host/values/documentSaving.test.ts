@@ -4,8 +4,8 @@ import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { assertIncludes, eventually } from '../../support/eventually';
+import { answering } from '../scriptedDialogs';
 import {
-  answering,
   closeEditors,
   openEditor,
   startTestCluster,

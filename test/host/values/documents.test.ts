@@ -6,8 +6,8 @@ import { documentFormats, targetFromUri, uriFromKey } from '../../../src/vscode/
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { seededRandom } from '../../support/seededRandom';
+import { answering, collectIn, scriptDialogs } from '../scriptedDialogs';
 import {
-  answering,
   closeEditors,
   openEditor,
   startTestCluster,
@@ -320,27 +320,22 @@ describe('documents', function () {
       for (const name of ['a', 'b', 'c']) {
         await cluster.put(`/fewer/${name}`, name);
       }
-      const { showInformationMessage, showInputBox } = vscode.window;
       const messages: string[] = [];
-      Object.assign(vscode.window, {
-        showInformationMessage: async (message: string) => void messages.push(message),
-        showInputBox: async () => '/moved/',
+      scriptDialogs({
+        information: collectIn(messages),
+        input: '/moved/',
       });
-      try {
-        await answering(this, ['Move'], async () => {
-          const answer = vscode.window.showWarningMessage as (...question: readonly unknown[]) => Thenable<unknown>;
-          const showWarningMessage = async (...question: readonly unknown[]) => {
-            await cluster.store.deletePrefix(bytes('/fewer/b'));
-            return answer(...question);
-          };
-          Object.assign(vscode.window, { showWarningMessage });
-          const { authority: connectionId } = uriOf('/fewer');
-          await vscode.commands.executeCommand(commands.renameKey, { connectionId, prefix: bytes('/fewer/') });
-          await eventually('a message', () => messages.length > 0);
-        });
-      } finally {
-        Object.assign(vscode.window, { showInformationMessage, showInputBox });
-      }
+      await answering(this, ['Move'], async () => {
+        const answer = vscode.window.showWarningMessage as (...question: readonly unknown[]) => Thenable<unknown>;
+        const warning = async (...question: readonly unknown[]) => {
+          await cluster.store.deletePrefix(bytes('/fewer/b'));
+          return answer(...question);
+        };
+        scriptDialogs({ warning });
+        const { authority: connectionId } = uriOf('/fewer');
+        await vscode.commands.executeCommand(commands.renameKey, { connectionId, prefix: bytes('/fewer/') });
+        await eventually('a message', () => messages.length > 0);
+      });
       assert.deepEqual(messages, ["Moved 2 keys to '/moved/'. Deleted by other clients in the meantime: 1 key."]);
     });
 

@@ -22,8 +22,9 @@ import { temporaryFolder } from '../../support/temporaryFolder';
 import { backupsBeside } from '../../support/vscode/backups';
 import { noUnixSockets, skipOnWindows } from '../../support/windows';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { answering } from '../scriptedDialogs';
 import { statusBarTexts, waitForStatus } from '../shownParts';
-import { answering, closeEditors, openEditor, type, uriOf } from '../testCluster';
+import { closeEditors, openEditor, type, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 const secret = '/registry/secrets/ci/gcm-regcred';

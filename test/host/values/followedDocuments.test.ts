@@ -3,8 +3,8 @@ import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { watchersOf } from '../../support/etcd/watchers';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
+import { answering } from '../scriptedDialogs';
 import {
-  answering,
   closeEditors,
   lensesOf,
   openEditor,

@@ -11,15 +11,8 @@ import { type DocumentFormat, uriFromKey } from '../../../src/vscode/shared/targ
 import { assertIncludes, eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { acceptUntilEnd } from '../connections/quickInput';
-import {
-  answering,
-  closeEditors,
-  openEditor,
-  startTestCluster,
-  type TestCluster,
-  type as typeText,
-  uriOf,
-} from '../testCluster';
+import { answering } from '../scriptedDialogs';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, type as typeText, uriOf } from '../testCluster';
 
 const bytes = bytesFromText;
 const deployment = '/registry/deployments/shop/web';

@@ -7,16 +7,8 @@ import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commands } from '../../../src/manifest/commands';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
-import {
-  answering,
-  closeEditors,
-  openEditor,
-  startTestCluster,
-  type TestCluster,
-  type,
-  untilLens,
-  uriOf,
-} from '../testCluster';
+import { answering } from '../scriptedDialogs';
+import { closeEditors, openEditor, startTestCluster, type TestCluster, type, untilLens, uriOf } from '../testCluster';
 
 describe('editing objects like code', function () {
   this.timeout(60_000);

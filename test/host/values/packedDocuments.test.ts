@@ -13,6 +13,7 @@ import { presumeForm } from '../../../src/vscode/values/saving/createSaver';
 import { DocumentSaver } from '../../../src/vscode/values/saving/documentSaver';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { scriptDialogs } from '../scriptedDialogs';
 import { searchValues } from '../search/replaceInValues';
 import { waitForStatus, waitForViewText } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from '../testCluster';
@@ -21,21 +22,19 @@ describe('documents of packed and encoded values', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
   let offered: readonly vscode.QuickPickItem[] = [];
-  const { showQuickPick } = vscode.window;
 
   before(async () => {
     cluster = await startTestCluster();
   });
   after(() => cluster?.stop());
   afterEach(async () => {
-    Object.assign(vscode.window, { showQuickPick });
     await closeEditors();
   });
 
   const openAs = async (key: string, ...labels: readonly string[]) => {
     const left = [...labels];
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
         const label = left.shift();
         offered = items;
         return items.find(item => item.label === label) ?? assert.fail(`No item ${label}`);

@@ -8,6 +8,7 @@ import { settings } from '../../../src/manifest/ids';
 import { assertSome, eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { acceptUntilEnd } from '../connections/quickInput';
+import { scriptDialogs } from '../scriptedDialogs';
 import { waitForReportText, waitForStatus } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from '../testCluster';
 
@@ -16,7 +17,6 @@ const order = '0807120773746167696e67';
 
 describe('documents of protobuf messages', function () {
   this.timeout(60_000);
-  const { showQuickPick, showInputBox, showWarningMessage, showErrorMessage } = vscode.window;
   const api = join(vscode.workspace.workspaceFolders?.[0]?.uri.fsPath ?? '', 'api');
   const orderFile = join(api, 'shop/v1/order.proto');
   let cluster: TestCluster;
@@ -51,10 +51,9 @@ describe('documents of protobuf messages', function () {
     await setTypes([{ prefix: '/orders/', file: orderFile, message: 'shop.v1.Order' }]);
     messages = [];
     const note = async (message: string) => void messages.push(message);
-    Object.assign(vscode.window, { showWarningMessage: note, showErrorMessage: note });
+    scriptDialogs({ warning: note, error: note });
   });
   afterEach(async () => {
-    Object.assign(vscode.window, { showQuickPick, showInputBox, showWarningMessage, showErrorMessage });
     await closeEditors();
   });
 
@@ -64,13 +63,13 @@ describe('documents of protobuf messages', function () {
     await waitForText(document, /Open As/);
     const labels = ['Protobuf Message…', 'order.proto', 'shop.v1.Order'];
     let offered: readonly vscode.QuickPickItem[] = [];
-    Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+    scriptDialogs({
+      pick: async (items: readonly vscode.QuickPickItem[]) => {
         const wanted = labels.shift();
         offered = items;
         return assertSome(items, ({ label }) => label === wanted);
       },
-      showInputBox: async ({ prompt, value }: vscode.InputBoxOptions) =>
+      input: async ({ prompt, value }: vscode.InputBoxOptions) =>
         prompt?.startsWith('The prefix of the keys') ? value : undefined,
     });
     await vscode.commands.executeCommand(commands.openAs, document.uri);

@@ -3,8 +3,8 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import type { Memory } from '../../../src/vscode/shared/services';
 import { SaveWarning } from '../../../src/vscode/values/saving/saveWarning';
 import { eventually } from '../../support/eventually';
+import { answering } from '../scriptedDialogs';
 import {
-  answering,
   closeEditors,
   openEditor,
   startTestCluster,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { eventually } from '../../support/eventually';
+import { answering, scriptDialogs } from '../scriptedDialogs';
 import {
-  answering,
   closeEditors,
   openEditor,
   startTestCluster,
@@ -76,8 +76,7 @@ describe('saving an object without the finalizer that its deletion waits for', f
       return chosen;
     };
     await answering(context, [], async () => {
-      const { showInformationMessage, showWarningMessage } = vscode.window;
-      Object.assign(vscode.window, { showInformationMessage: answer, showWarningMessage: answer });
+      const endScript = scriptDialogs({ information: answer, warning: answer });
       try {
         const document = await openEditor(uriOf(key));
         const text = document.getText().replace(/^ *finalizers:\n( *- .*\n?)+/m, '');
@@ -89,7 +88,7 @@ describe('saving an object without the finalizer that its deletion waits for', f
           assert.notEqual(await isDone?.(), false);
         });
       } finally {
-        Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
+        endScript();
       }
     });
     return shown;

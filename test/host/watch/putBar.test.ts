@@ -6,8 +6,9 @@ import type { FillView, PutDraft, PutResult, RowsView, WatchView } from '../../.
 import { startEtcd } from '../../support/etcd';
 import { assertSome, eventually } from '../../support/eventually';
 import { acceptUntilEnd, closeUntilEnd } from '../connections/quickInput';
+import { answering } from '../scriptedDialogs';
 import { visiblePage } from '../shownParts';
-import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 /** Opens a watch of all keys, and sends the messages of its put bar. */
