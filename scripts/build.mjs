@@ -117,6 +117,8 @@ const main = { ...forNode, entryPoints: ['src/main.cjs'], outfile: 'dist/main.cj
  */
 const core = {
   ...bundle,
+  // c8 reports a function as covered if a bundle has dropped it.
+  treeShaking: production,
   entryPoints: { core: 'src/core/index.ts', capabilities: 'src/capabilities/index.ts' },
   format: 'cjs',
   outdir: 'dist',
@@ -129,6 +131,7 @@ const core = {
  */
 const snapshotThread = {
   ...bundle,
+  treeShaking: production,
   entryPoints: { snapshot: 'src/core/snapshot/internal/jobs/snapshotWorker.ts' },
   format: 'cjs',
   outdir: 'dist',

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { endCommandsWithProcess } from './commands.mjs';
 import { installDependencies, isInstallationStale, requireNode } from './install.mjs';
+import { coverageEnvironment, reportCoverage } from './tests/coverage.mjs';
 import { createOutput } from './tests/output.mjs';
 import { failure, runSuite } from './tests/runSuite.mjs';
 import { createQueue, renewFileSeconds } from './tests/schedule.mjs';
@@ -25,6 +26,7 @@ const usage = `  npm test                           the quick selection
   --verbose        prints each test, instead of only writing it to test-results/
   --update         renews the files that tests compare with (test/support/goldenFile.ts)
   --pictures       renews the pictures in docs/ (the suite e2e)
+  --coverage       reports which lines of src have run, in test-results/coverage
   --times          renews test/fileSeconds.json, by which the files are divided among processes`;
 
 async function main() {
@@ -40,6 +42,7 @@ async function main() {
       verbose: flag,
       update: flag,
       pictures: flag,
+      coverage: flag,
       times: flag,
     },
   });
@@ -60,9 +63,10 @@ async function main() {
   }
   rmSync(logFolder, { recursive: true, force: true });
   mkdirSync(logFolder, { recursive: true });
+  const folder = mkdtempSync(join(tmpdir(), 'tests-'));
   /** @type {import('./tests/runSuite.mjs').Run} */
   const run = {
-    folder: mkdtempSync(join(tmpdir(), 'tests-')),
+    folder,
     results: new Map(),
     enqueue: createQueue(suites),
     output,
@@ -71,6 +75,7 @@ async function main() {
       ...(process.platform === 'win32' && { SHELL: 'sh' }),
       ...(options.update && { ETCDSCOPE_UPDATE: '1' }),
       ...(options.pictures && { ETCDSCOPE_PICTURES: '1' }),
+      ...(options.coverage && coverageEnvironment(folder)),
     },
   };
   for (const suite of suites) {
@@ -81,6 +86,9 @@ async function main() {
     );
   }
   const results = await Promise.all(run.results.values());
+  if (options.coverage) {
+    console.log(await reportCoverage(folder));
+  }
   // An extension host outlives its server by a moment, and writes its compiled code here when it ends.
   await rm(run.folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 }).catch(error =>
     console.log(`Could not remove ${run.folder} (${error.code}).`),

@@ -51,3 +51,25 @@ jobs:
         with:
           name: test-results-${{ matrix.part }}
           path: test-results
+
+  # Journeys and releases run minified code, and nodes run it on other machines, so their lines are not counted.
+  coverage:
+    if: github.repository == 'etcdscope/etcdscope' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      options: --init --shm-size=1g
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+      - run: npm test -- unit integration-3.5 control-plane host-development --coverage
+      - if: always()
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: coverage
+          path: test-results/coverage

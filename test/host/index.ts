@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { format } from 'node:util';
+import { takeCoverage } from 'node:v8';
 import Mocha from 'mocha';
 import CountingReporter from '../support/countingReporter';
 import { outputMark } from '../support/outputMark';
@@ -23,6 +24,9 @@ export async function run(): Promise<void> {
   } catch (error) {
     Mocha.reporters.Base.consoleLog(error);
     throw error;
+  } finally {
+    // VS Code ends this process before it can write its counts. Without `--coverage`, this does nothing.
+    takeCoverage();
   }
 }
 
