@@ -155,7 +155,7 @@ describe('the titles of commands', () => {
   /** `etcd: Title` between quotes, backticks or asterisks. */
   const quoted = /['"`*](etcd(?:scope)?: [A-Z][^'"`*\n]*)['"`*]/g;
 
-  it('exist if a test or a document names them', () => {
+  it('exist if a test or a guide names them', () => {
     const named = matchesIn(['test/e2e', 'test/support/demo', 'docs'], quoted);
     assert.ok(named.length > 50);
     assert.deepEqual(
@@ -174,9 +174,9 @@ describe('the titles of commands', () => {
     );
   });
 
-  it('are in the palette if the extension asks the user to run them', () => {
+  it('are in the palette if the extension or a guide asks the user to run them', () => {
     assert.deepEqual(
-      matchesIn(['src', 'media'], quoted).filter(([title]) => !taskOf(title)?.paletteTitle),
+      matchesIn(['src', 'media', 'docs'], quoted).filter(([title]) => !taskOf(title)?.paletteTitle),
       [],
     );
   });

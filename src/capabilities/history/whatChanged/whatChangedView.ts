@@ -359,8 +359,8 @@ function describeReadNamespaces({ readNamespaces, problems }: Timeline): readonl
   const names = firstNames(readNamespaces, maxNamedNamespaces, nameText);
   const skipped =
     problems.length > 0
-      ? l10n.t('The others were skipped: History of All Keys (etcdscope changes) reads them.')
-      : l10n.t('Effects on the others were not checked: History of All Keys (etcdscope changes) reads them.');
+      ? l10n.t('The others were skipped: the History of the cluster (etcdscope changes) reads them.')
+      : l10n.t('Effects on the others were not checked: the History of the cluster (etcdscope changes) reads them.');
   return [l10n.t('Namespaces that were read: {0}.', names), skipped];
 }
 

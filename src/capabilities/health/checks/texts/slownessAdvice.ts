@@ -23,7 +23,7 @@ export function slownessAdvice({ statusOf, hasQuorum, addresses }: Cluster, unme
   }
   return disks[0] === 'ok' && network === 'ok'
     ? l10n.t(
-        'The disks and the network are fast enough. Check whether members were restarted or lack CPU. **Load** in the member dashboard, or `etcdscope load`, shows what clients request.',
+        'The disks and the network are fast enough. Check whether members were restarted or lack CPU. **More** › **Load**, or `etcdscope load`, shows what clients request.',
       )
     : unmeasured;
 }
