@@ -15,7 +15,6 @@ import type { Services } from '../../../src/vscode/shared/services';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { exportedReport } from '../shared/exportedReport';
-import { shownReport } from '../shownParts';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -146,11 +145,7 @@ describe('the member dashboard', function () {
     const single = { id: 'single', name: 'Single', endpoints: etcd.endpoints.slice(0, 1) };
     await setConnections([{ id: connectionId, name: 'Watched', endpoints: etcd.endpoints }, single]);
     await untilConnected(single.id);
-    const reportOf = async () => {
-      await vscode.commands.executeCommand(commands.runHealthCheck, { connectionId: single.id });
-      await eventually('the report', () => shownReport()?.title === 'Health');
-      return exportedReport(single.id, 'Markdown');
-    };
+    const reportOf = () => exportedReport(single.id, 'Markdown');
     try {
       assert.match(await reportOf(), /3 members/);
       await etcd.members[0]?.kill();

@@ -121,7 +121,6 @@ describe('health checks', function () {
 
   it('leave as JSON, facts and judgement', async function () {
     skipIfPackaged(this);
-    await run(connectionId);
     const exported = JSON.parse(await exportedReport(connectionId, 'JSON'));
     assert.equal(exported.connection.name, 'Examined');
     assert.equal(exported.report.verdict, 'warning');

@@ -8,20 +8,16 @@ import { temporaryFolder } from '../../support/temporaryFolder';
 import { scriptDialogs } from '../scriptedDialogs';
 import { pressButton, shownReport } from '../shownParts';
 
-/**
- * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for
- * an extension under development.
- */
+/** Runs a health check, exports its report, and returns the content of the file. */
 export async function exportedReport(connectionId: string, format: 'Markdown' | 'JSON'): Promise<string> {
-  const directory = temporaryFolder();
-  const file = join(directory, 'report');
+  const file = join(temporaryFolder(), 'report');
   const endScript = scriptDialogs({
     save: file,
     pick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
   });
   try {
-    await vscode.commands.executeCommand(commands.showOverview, { connectionId });
-    await eventually('the Overview to replace the result of a check', () => shownReport()?.title !== 'Health');
+    await vscode.commands.executeCommand(commands.runHealthCheck, { connectionId });
+    await eventually('the report', () => shownReport()?.title === 'Health');
     await pressButton('Export…');
     await eventually('the exported file to open', () =>
       vscode.workspace.textDocuments.some(({ uri }) => uri.fsPath === file),
