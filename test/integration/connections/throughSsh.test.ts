@@ -14,6 +14,7 @@ import { watchKeys } from '../../../src/core/etcd/watchKeys';
 import { writerKey } from '../../../src/core/etcd/writerKey';
 import { collectMembers } from '../../../src/core/health/collectMembers';
 import { listLevel } from '../../../src/core/keyspace/listLevel';
+import { allDistributions } from '../../../src/core/nodes/distributions';
 import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { openClusterSource } from '../../../src/sources/openCluster';
@@ -441,6 +442,8 @@ describe('a cluster behind ssh', function () {
         MicroK8s: ['/var/snap/microk8s/current/certs/ca.crt', ...pair('/var/snap/microk8s/current/certs/server')],
         Kubespray: ['ca.pem', `admin-${node}.pem`, `admin-${node}-key.pem`].map(name => `/etc/ssl/etcd/ssl/${name}`),
       };
+      const withCertificates = allDistributions.filter(({ client }) => client).map(({ label }) => label);
+      assert.deepEqual(Object.keys(trees).sort(), withCertificates.sort());
       for (const [system, paths] of Object.entries(trees)) {
         const root = await rootWith(...paths);
         const [caFile, certificateFile, keyFile] = paths.map(path => root + path);

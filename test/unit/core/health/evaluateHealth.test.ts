@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { evaluateHealth } from '../../../../src/core/health/checkHealth';
 import type { CheckStatus } from '../../../../src/core/health/checkResult';
 import type { Problem } from '../../../../src/core/health/healthFacts';
+import { checkList } from '../../../../src/core/health/internal/checks/checkList';
 import {
   allTook,
   checkOf,
@@ -18,6 +19,10 @@ import {
 } from '../../../support/healthFacts';
 
 describe('evaluateHealth', () => {
+  it('gives each check its own position in a report', () => {
+    assert.equal(new Set(checkList.map(({ position }) => position)).size, checkList.length);
+  });
+
   it('finds nothing wrong with a cluster that is well', () => {
     const report = evaluateHealth(healthFacts());
     assert.deepEqual(
