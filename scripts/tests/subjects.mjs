@@ -13,7 +13,7 @@ const subjects = {
   },
   browse: {
     quick: 'treeByNamespace',
-    also: ['core/keyspace', 'kine', 'kubectlTables', 'mainTasks', 'shared/limitedUser'],
+    also: ['core/keyspace', 'dailyWork', 'kine', 'kubectlTables', 'mainTasks', 'shared/limitedUser'],
   },
   connections: {
     quick: 'connectionManager',

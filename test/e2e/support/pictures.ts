@@ -13,11 +13,11 @@ export const isRenewingPictures = process.env.ETCDSCOPE_PICTURES === '1';
 const convert = (...args: readonly string[]) => promisify(execFile)('convert', args);
 const screenshotOf = (name: string) => join(testResultsDirectory, 'screenshots', `tour-${name}.png`);
 
-/** Hundredths of a second for which the README shows each picture. */
+/** Hundredths of a second for which the tour shows each picture. */
 const frameTime = '240';
 
 /**
- * Writes the moving picture of the README, if pictures are asked for.
+ * Writes the moving picture of docs/views.md, if pictures are asked for.
  * @param frames The names of screenshots, without their prefix `tour `.
  */
 export async function renewTour(frames: readonly string[]): Promise<void> {

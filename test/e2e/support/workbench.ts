@@ -12,7 +12,7 @@ import { assertAccessible, colorRules, findProblems } from './accessibility';
 import { closeEditors, closeFiles, connect } from './clearWindow';
 import { installedPackage } from './installedPackage';
 import { inSizes, stickingOut } from './pageSizes';
-import { activeFrame, panelPage, visibleWebview } from './panel';
+import { activeFrame, visibleWebview } from './panel';
 import { hideTemporaryFolders, isRenewingPictures, writePicture } from './pictures';
 import { runCommand } from './quickInput';
 import { viewContainerTab } from './tree';
@@ -245,14 +245,14 @@ async function writeFiles(folder: string, files: Readonly<Record<string, string>
   }
 }
 
-/** Returns when the workbench and the webview on screen, if there is one, have the theme's colors. */
+/** Returns when the workbench and all webviews on screen have the theme's colors. */
 async function switchTheme(page: Page, settingsFile: string, theme: Theme): Promise<void> {
   const { name, workbench, webview } = themes[theme];
   // The window may have saved settings of its own in this file.
   await writeSettings(settingsFile, { ...JSON.parse(await readFile(settingsFile, 'utf8')), [themeSetting]: name });
   await page.locator(`.monaco-workbench.${workbench}`).waitFor();
-  if (await page.locator(visibleWebview).count()) {
-    await panelPage(page).locator(`body.${webview}`).waitFor();
+  for (const frame of await page.locator(visibleWebview).all()) {
+    await frame.contentFrame().frameLocator('#active-frame').locator(`body.${webview}`).waitFor();
   }
 }
 
