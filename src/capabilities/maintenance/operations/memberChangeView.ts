@@ -18,7 +18,7 @@ import { memberName, stepView } from './stepTexts';
 /** Returns the view for a tab of an earlier window. */
 export function forgottenMemberChangeView(name: string): ReportView {
   const detail = l10n.t(
-    'If it was being carried out, it has stopped, and a new member can still be a learner. Show the member dashboard to check.',
+    'If it was being carried out, it has stopped, and a new member can still be a learner. Open Members to check.',
   );
   return forgottenView(l10n.t('Change Members'), detail, name);
 }
