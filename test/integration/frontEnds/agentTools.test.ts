@@ -156,7 +156,7 @@ const questions: readonly (readonly [
     'Why is shop/web unhealthy?',
     'changes',
     { connection: 'bad-rollout-tar-gz', what: 'why', key: 'deploy/web', namespace: 'shop' },
-    /2 Pods not ready[\s\S]+First\n.+web:1\.9\.0-rc1/,
+    /2 Pods cannot pull[\s\S]+First\n.+web:1\.9\.0-rc1/,
   ],
   ['Who is writing now?', 'changes', { what: 'watch', seconds: 1 }, /Writes received in 1 s: 0/],
   [
