@@ -33,7 +33,8 @@ export class RunJournal {
    */
   static async begin(clusterId: bigint, steps: number, folder = sharedFolder('operations')): Promise<RunJournal> {
     const path = pathOf(clusterId, folder);
-    if (runningHere.has(path) || (await isAlive(path))) {
+    // Nothing may be awaited between the look into the set and the addition.
+    if ((await isAlive(path)) || runningHere.has(path)) {
       throw new EtcdscopeError('operation.running');
     }
     const entry = { run: randomUUID(), startedAt: Date.now(), steps, done: 0 };
