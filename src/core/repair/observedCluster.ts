@@ -460,7 +460,8 @@ function findRenewal({ node, member, profile, adminExpiry }: Machine, now: numbe
  */
 const maxClockError = 10 * 60 * 1000;
 
-function findCertificateProblem(machines: readonly Machine[], now: number): RepairRefusal | undefined {
+/** Returns why new certificates would not help; undefined if they would. `now` is in milliseconds since 1970. */
+export function findCertificateProblem(machines: readonly Machine[], now: number): RepairRefusal | undefined {
   const targets = machines.filter(machine => findRenewal(machine, now));
   const skewed = targets.filter(({ profile }) => Math.abs(profile.probedAt - now) > maxClockError);
   if (skewed.length > 0) {
