@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { isEtcdscopeError } from '../../../src/core/base/errors';
+import { EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
@@ -66,6 +66,24 @@ describe('writes whose response is lost', function () {
     return keyValues.map(({ key, value }) => `${textFromBytes(key)}=${textFromBytes(value)}`);
   };
   const put = async (key: string, value: string) => (await other.put(bytes(key), bytes(value))).revision;
+
+  it('what was written is reported if the second attempt after a conflict is cancelled or fails', async () => {
+    for (const [code, outcome] of [
+      ['cancelled', 'cancelled'],
+      ['connection.closed', 'stopped'],
+    ] as const) {
+      await put('/a', 'old');
+      await put('/b', 'old');
+      const plan = await planChanges(
+        store,
+        ['/a', '/b'].map(key => ({ key: bytes(key), value: bytes('new') })),
+      );
+      await put('/b', 'other');
+      const report = await applyChanges(store, { ...plan, rebase: () => Promise.reject(new EtcdscopeError(code)) });
+      assert.deepEqual([report.outcome, ...report.changes.map(each => each.outcome)], [outcome, 'done', 'conflict']);
+      assert.deepEqual(await contents(), ['/a=new', '/b=other']);
+    }
+  });
 
   it('a single write or deletion reports its outcome', async () => {
     const key = bytes('/one');

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { doneText } from '../../../src/capabilities/maintenance/operations/stepTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectFacts } from '../../../src/core/health/checkHealth';
 import { collectMembers } from '../../../src/core/health/collectMembers';
-import { interruptedRun, type PlanStep } from '../../../src/core/operations/plan';
+import { interruptedRun, type PlanStep, pathOf } from '../../../src/core/operations/plan';
 import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
 import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
 import { type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd } from '../../support/etcd';
@@ -87,6 +89,47 @@ describe('a plan that is carried out on three members', function () {
     assert.deepEqual([outcome, questions, steps.filter(step => step.outcome === 'done')], ['cancelled', 1, []]);
   });
 
+  it('checks the cluster again after consent, which can take long', async () => {
+    const member = await follower();
+    try {
+      const report = await run({
+        confirm: () => {
+          member.pause();
+          return true;
+        },
+      });
+      assert.deepEqual([report.outcome, outcomes(report)], ['stopped', ['compact failed']]);
+    } finally {
+      member.resume();
+    }
+  });
+
+  it('does not move leadership away from a member that no longer has it', async () => {
+    const plan = await planned();
+    const move = plan.steps.find(step => step.kind === 'moveLeader') ?? assert.fail();
+    const report = await runPlan(store, { ...plan, steps: [move, move] }, { journalFolder });
+    assert.deepEqual(outcomes(report), ['moveLeader done', 'moveLeader fulfilled']);
+  });
+
+  it('stops when a different process has taken over', async () => {
+    const plan = await planned();
+    const path = pathOf(plan.clusterId, journalFolder);
+    const takeOver = () => writeFileSync(path, readFileSync(path, 'utf8').replace(/"run":"\w/, '"run":"x'));
+    const report = await runPlan(store, plan, { journalFolder, onEvent: once('compact', 'running', takeOver) });
+    rmSync(path);
+    assert.deepEqual([report.reason?.facts.reason, outcomes(report)], ['takenOver', ['compact done']]);
+  });
+
+  it('claims no compaction that every member has refused', async () => {
+    const plan = await planned();
+    const report = await runPlan(
+      store,
+      { ...plan, steps: [{ kind: 'compact', revision: 2n ** 40n }] },
+      { journalFolder },
+    );
+    assert.deepEqual([report.reason?.code, outcomes(report)], ['revision.future', ['compact failed']]);
+  });
+
   it('ends between two steps when it is cancelled', async () => {
     const stop = new AbortController();
     const report = await run({ signal: stop.signal, onEvent: once('defragment', 'running', () => stop.abort()) });
@@ -159,6 +202,35 @@ describe('a plan that is carried out on three members', function () {
     // The process can be dead before the call, or after a small database is done.
     const [, { outcome, sizeBefore = 0, sizeAfter = 0 } = {}] = report.steps;
     assert.ok(outcome !== 'done' || sizeAfter < sizeBefore, JSON.stringify(outcomes(report)));
+  });
+
+  /** Carries out a plan in which the first call for a defragmentation has a fault. */
+  async function runWithFault(fault: (defragment: () => Promise<unknown>) => Promise<unknown>): Promise<PlanReport> {
+    const faulty = await openEtcd({ endpoints: etcd.endpoints });
+    const { maintenance } = faulty;
+    const defragment = maintenance.defragment.bind(maintenance);
+    Object.assign(maintenance, {
+      defragment: (...input: Parameters<typeof defragment>) => fault(() => defragment(...input)),
+    });
+    try {
+      const plan = await planned();
+      return await runPlan(faulty, { ...plan, steps: plan.steps.slice(0, 2) }, { journalFolder });
+    } finally {
+      faulty.close();
+    }
+  }
+
+  it('learns from the size of the database what became of a defragmentation without a response', async () => {
+    const lose = () => Promise.reject(new EtcdscopeError('connection.closed', { outcome: 'unknown' }));
+    assert.deepEqual(outcomes(await runWithFault(lose)), ['compact done', 'defragment unknown']);
+    await fragment(store);
+    const report = await runWithFault(defragment => defragment().then(lose));
+    assert.deepEqual([report.outcome, outcomes(report)], ['done', ['compact done', 'defragment done']]);
+  });
+
+  it('stops if a defragmentation has freed nothing', async () => {
+    const report = await runWithFault(async () => undefined);
+    assert.deepEqual([report.outcome, report.reason?.facts.reason], ['stopped', 'notFreed']);
   });
 
   it('stops when leadership moves to a member that is still to be defragmented', async () => {

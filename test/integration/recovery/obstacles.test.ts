@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { objectAt } from '../../../src/core/kubernetes/json';
-import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration';
+import { plainCodec } from '../../../src/core/writes/changePlan';
+import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
 import { findObstacles } from '../../../src/core/writes/restoreObstacles';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
@@ -45,11 +47,7 @@ describe('restoring Kubernetes objects that have obstacles', function () {
       await store.delete(key);
     }
 
-    const codec = {
-      plaintextOf: async (_key: Uint8Array, value: Uint8Array) => value,
-      stored: async (_key: Uint8Array, value: Uint8Array) => value,
-    };
-    const source = { reader: store, codec };
+    const source = { reader: store, codec: plainCodec };
     const keys = [claim, service, namespace].map(key => ({ key, revision, expectedModRevision: 0n }));
     const plan = await planRestoration(source, store, keys);
     const { claims, conflicts, bindings } = await findObstacles(source, source, plan);
@@ -67,5 +65,21 @@ describe('restoring Kubernetes objects that have obstacles', function () {
     assert.deepEqual(object.status, { phase: 'Pending' });
     assert.equal(objectAt(object, 'spec').volumeName, undefined);
     assert.equal(objectAt(object, 'metadata').annotations, undefined);
+  });
+
+  it('says that it cannot compare a claim or a volume whose current value is encrypted', async () => {
+    const states = storedKeys().filter(({ key }) => objects.slice(0, 2).some(each => equalBytes(each, key)));
+    for (const { key, value } of states) {
+      await store.put(key, value);
+    }
+    const { revision } = await store.range({ key: claim });
+    const keys: FormerKey[] = [];
+    for (const { key } of states) {
+      const written = await store.put(key, bytesFromText(`k8s:enc:aescbc:v1:other:${'x'.repeat(32)}`));
+      keys.push({ key, revision, expectedModRevision: written.revision });
+    }
+    const source = { reader: store, codec: plainCodec };
+    const { unknown } = await findObstacles(source, source, await planRestoration(source, store, keys));
+    assert.deepEqual(unknown.map(keyText).sort(), states.map(({ key }) => keyText(key)).sort());
   });
 });

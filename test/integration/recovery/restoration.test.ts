@@ -17,6 +17,7 @@ import {
   type ValueCodec,
   watchedWith,
 } from '../../../src/core/writes/changePlan';
+import { applyReturning } from '../../../src/core/writes/internal/restoration/applyReturning';
 import { planReturn } from '../../../src/core/writes/internal/restoration/planReturn';
 import { takenClaims } from '../../../src/core/writes/internal/restoration/takenClaims';
 import { moveKeys } from '../../../src/core/writes/moveKeys';
@@ -28,6 +29,7 @@ import {
   planRestoration,
   type RestorationPlan,
   type RestorationReport,
+  returningChanges,
   sameExceptUids,
 } from '../../../src/core/writes/restoration';
 import { planDeletion, undoChanges, undoDeletion } from '../../../src/core/writes/undo';
@@ -248,6 +250,20 @@ describe('restoring Kubernetes objects', function () {
     assert.equal(areSameExceptUids(key, value(a, c), value(b, a), registryPrefixes), false);
     assert.equal(areSameExceptUids(key, value(a, b), value(a, c), registryPrefixes), false);
     assert.equal(areSameExceptUids(key, value(a, c), value(a, c), registryPrefixes), false);
+    assert.equal(areSameExceptUids(key, value(a, a), value(b, c), registryPrefixes), false);
+
+    // A volume follows its claim.
+    const volumeKey = bytesFromText('/registry/persistentvolumes/data');
+    const volume = (uid: string) =>
+      bytesFromText(
+        JSON.stringify({
+          apiVersion: 'v1',
+          kind: 'PersistentVolume',
+          metadata: { uid: a },
+          spec: { claimRef: { uid } },
+        }),
+      );
+    assert.equal(areSameExceptUids(volumeKey, volume(b), volume(c), registryPrefixes), true);
   });
 
   it('writes more objects of one owner than fit into a transaction, without losing or doubling any', async () => {
@@ -394,6 +410,64 @@ describe('restoring Kubernetes objects', function () {
       assert.equal(claimNow?.links.owners[0]?.uid, ownerNow?.links.uid);
     });
   }
+
+  it('brings back a claim outside a deleted prefix, which the garbage collector has taken with its owner', async () => {
+    const owner = 'statefulsets/own/db';
+    const claim = 'persistentvolumeclaims/own/data-db-0';
+    const uid = '11111111-1111-4111-8111-111111111111';
+    const write = (name: string, apiVersion: string, kind: string, metadata: object) =>
+      store.put(bytesFromText(`/registry/${name}`), bytesFromText(JSON.stringify({ apiVersion, kind, metadata })));
+    await write(owner, 'apps/v1', 'StatefulSet', { name: 'db', namespace: 'own', uid });
+    await write(claim, 'v1', 'PersistentVolumeClaim', {
+      name: 'data-db-0',
+      namespace: 'own',
+      uid: uid.replace(/^1/, '2'),
+      ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid }],
+    });
+    const prefix = bytesFromText('/registry/statefulsets/own/');
+    const { revision } = await store.deletePrefix(prefix);
+    await store.delete(bytesFromText(`/registry/${claim}`));
+    assert.equal((await undoDeletion(store, prefix, revision)).restored, 2);
+    assert.equal((await read(claim))?.links.owners[0]?.uid, (await read(owner))?.links.uid);
+  });
+
+  it('writes nothing of a large owner, or after it, once it is cancelled', async () => {
+    const objects = [...ownedObjects('many', 300), ...ownedObjects('few', 2)];
+    const { changes } = await planChanges(store, objects);
+    const plan = {
+      changes,
+      unchanged: 0,
+      groupOf: ({ key }: Pick<KeyValue, 'key'>) => Number(keyText(key).includes('/few/')),
+    };
+    const before = await everything();
+    const report = await applyReturning(store, plan, { codec: plainCodec, signal: AbortSignal.abort() });
+    assert.equal(report.outcome, 'cancelled');
+    assert.equal(report.changes.filter(({ outcome }) => outcome === 'notReached').length, objects.length);
+    assert.deepEqual(await everything(), before);
+  });
+
+  it('reports a restoration that is cancelled, instead of throwing', async () => {
+    const key = bytesFromText('/registry/deployments/shop/web');
+    const { revision } = await store.delete(key);
+    const source = { reader: store, codec: plainCodec };
+    const plan = await planRestoration(source, store, [{ key, revision: revision - 1n, expectedModRevision: 0n }]);
+    const report = await carryOutRestoration(source, store, plan, { signal: AbortSignal.abort() });
+    assert.deepEqual(report, { applied: [], compacted: [] });
+    assert.equal(await store.get(key), undefined);
+  });
+
+  it('empties a claim only if its volume does not return with it', async () => {
+    const claim = (await read('persistentvolumeclaims/data-platform/archive')) ?? assert.fail();
+    const volume = (await read('persistentvolumes/pv-nfs-archive')) ?? assert.fail();
+    await store.delete(claim.key);
+    await store.delete(volume.key);
+    const emptiedWith = async (...states: readonly KeyValue[]) => {
+      const items = states.map(({ key, value }) => ({ change: { key, value, lease: 0n } }));
+      return (await returningChanges(store, items)).emptied;
+    };
+    assert.deepEqual(await emptiedWith(claim), [claim.key]);
+    assert.deepEqual(await emptiedWith(claim, volume), []);
+  });
 
   it('needs no permission beyond the keys themselves to undo a deletion', async () => {
     const key = bytesFromText('/registry/statefulsets/data-platform/postgres');

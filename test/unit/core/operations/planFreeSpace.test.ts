@@ -105,6 +105,8 @@ describe('a plan to free space', () => {
     assert.deepEqual(reasons({ members: fragmented, alarmList: { value: [{ memberId: 3n, type: 'CORRUPT' }] } }), [
       'corrupt 3',
     ]);
+    const memberList = { problem: { code: 'auth.permissionDenied', facts: {} } } as const;
+    assert.deepEqual(reasons({ members: fragmented, memberList }), ['membersUnknown']);
     const untold = fragmented.map(member => ({ ...member, metrics: metricsFacts(member.id, { quota: undefined }) }));
     assert.deepEqual(reasons({ members: untold }), []);
     assert.deepEqual(reasons({ members: untold, alarmList }), ['quotaUnknown 1']);

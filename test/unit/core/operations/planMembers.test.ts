@@ -89,6 +89,25 @@ describe('a plan to change the members of a cluster', () => {
     assert.deepEqual(stepsOf(three, taken), ['peerUrlTaken 2']);
   });
 
+  it('refuses every change while the cluster cannot be seen, or cannot be trusted', () => {
+    const obstacleWith = (facts: Partial<ClusterFacts>) => {
+      const { steps, obstacles } = planMemberChange(healthFacts(facts), { kind: 'remove', member: 2n });
+      assert.deepEqual(steps, []);
+      return obstacles;
+    };
+    const problem = { code: 'auth.permissionDenied', facts: {} } as const;
+    assert.deepEqual(obstacleWith({ memberList: { problem } }), [{ reason: 'membersUnknown' }]);
+    assert.deepEqual(
+      obstacleWith({ members: [memberFacts(1n), unreachable(2n), unreachable(3n)], quorum: undefined }),
+      [{ reason: 'noQuorum' }],
+    );
+    const withThird = (third: MemberFacts) => obstacleWith({ members: [memberFacts(1n), memberFacts(2n), third] });
+    assert.deepEqual(withThird(unreachable(3n, { status: { problem } })), [{ reason: 'notPermitted', member: 3n }]);
+    assert.deepEqual(withThird(memberFacts(3n, { alarms: [{ memberId: 3n, type: 'CORRUPT' }] })), [
+      { reason: 'corrupt', member: 3n },
+    ]);
+  });
+
   it('forecasts the votes after each step that changes them', () => {
     const votes = (members: readonly MemberFacts[], change: MemberChange) =>
       planMemberChange(healthFacts({ members }), change).forecasts.map(({ members: next }) => {
