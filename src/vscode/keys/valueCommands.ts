@@ -125,7 +125,7 @@ async function chooseValueFile(): Promise<ValueFile | undefined> {
   }
   const { size } = await vscode.workspace.fs.stat(uri);
   if (size > maxValueFileBytes) {
-    throw new EtcdscopeError('request.tooLarge', { bytes: size, limit: maxValueFileBytes });
+    throw new EtcdscopeError('file.unreadable', { reason: 'tooLarge', path: uri.fsPath });
   }
   return { path: uri.fsPath, bytes: await vscode.workspace.fs.readFile(uri) };
 }

@@ -106,7 +106,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
               path,
             });
           case 'tooLarge':
-            return sentences(l10n.t('{path} is too large to be a certificate or a key.', { path }), edit);
+            return sentences(l10n.t('{0} is too large.', path), edit);
           default:
             return sentences(l10n.t('{path} cannot be read.', { path }), edit);
         }
