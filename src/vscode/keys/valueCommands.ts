@@ -13,7 +13,6 @@ import {
 import type { ChangedCluster } from '../../capabilities/keys/shared/changedCluster';
 import { maxValueFileBytes } from '../../capabilities/keys/shared/changedCluster';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
-import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { shortened } from '../../report/messageText';
@@ -125,7 +124,9 @@ async function chooseValueFile(): Promise<ValueFile | undefined> {
   }
   const { size } = await vscode.workspace.fs.stat(uri);
   if (size > maxValueFileBytes) {
-    throw new EtcdscopeError('file.unreadable', { reason: 'tooLarge', path: uri.fsPath });
+    // An error would be explained as one of the connection, which has nothing to do with it.
+    void showInformationMessage(l10n.t('{0} is too large.', shortened(uri.fsPath)));
+    return undefined;
   }
   return { path: uri.fsPath, bytes: await vscode.workspace.fs.readFile(uri) };
 }
