@@ -55,8 +55,11 @@ describe('etcdscope repair on real nodes', function () {
   async function interrupt(args: string, step: string, condition = 'true'): Promise<void> {
     await nodes.on(
       'desk',
-      `: >/tmp/output; etcdscope repair ${args} &>>/tmp/output &
-      until grep -q 'Step .*${step}' /tmp/output && ${condition}; do kill -0 $! || { cat /tmp/output; exit 1; }; sleep 0.1; done; kill -9 $!`,
+      // It reads from a pipe, because several steps can pass between two looks into a file.
+      `rm -f /tmp/steps; mkfifo /tmp/steps; etcdscope repair ${args} &>/tmp/steps &
+      exec 3</tmp/steps; line=
+      until [[ $line == *'Step '*'${step}'* ]]; do read -r -u 3 line || exit 1; echo "$line"; done
+      until ${condition}; do kill -0 $! || exit 1; sleep 0.1; done; kill -9 $!`,
     );
   }
 
