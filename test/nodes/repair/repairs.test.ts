@@ -130,6 +130,26 @@ describe('etcdscope repair on real nodes', function () {
     await repair(`${allHosts} --yes`, repaired);
   });
 
+  it('refuses requests that do not fit the journal, and gives an interrupted restore up', async () => {
+    await nodes.reset(3);
+    await nodes.on(
+      'desk',
+      'etcdscope snapshot save /root/whole.db --ssh cp1; head -c 100000 /root/whole.db >/root/cut.db',
+    );
+    await repair(`${allHosts} --undo --abandon --yes`, refused('exclude each other'));
+    await repair(`${allHosts} --undo --yes`, refused('no repair to undo'));
+    await repair(`${allHosts} --abandon --yes`, refused('No repair is open'));
+    await repair(`${allHosts} --from /root/cut.db --yes --confirm cp1`, /cut\.db.*exit 2$/s);
+    const restore = `${allHosts} --from /root/whole.db --yes --confirm cp1`;
+    await interrupt(restore, 'Change the settings');
+    for (const option of ['--undo', '--abandon']) {
+      await repair(`--ssh cp1 --ssh cp2 ${option} --yes`, refused('also requires cp3'));
+    }
+    await repair(`${allHosts} --abandon --yes`, /etcd stays stopped on cp1.*is given up.*exit [12]$/s);
+    await repair(`${allHosts} --abandon --yes`, refused('No repair is open'));
+    await repair(restore, repaired);
+  });
+
   it('rebuilds an only member on the node itself, renews certificates, and frees space', async () => {
     await nodes.reset(1);
     await nodes.on('cp1', `kubectl create namespace last; ${corruptDatabase}; chown admin ${manifest}`);

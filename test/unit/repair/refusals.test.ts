@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { losesNoMore, type PreparedAction } from '../../../src/capabilities/diagnosis/repair/prepareAction';
 import { assumeSetup } from '../../../src/core/nodes/distributions';
 import {
   findCertificateProblem,
@@ -15,6 +16,7 @@ import {
   planNewCluster,
   type RepairAction,
 } from '../../../src/core/repair/planRepair';
+import { beginRun } from '../../../src/core/repair/runRepair';
 import { type Fault, ModelCluster } from '../../support/modelCluster';
 
 const run = '20270101-000001';
@@ -40,7 +42,7 @@ function decide(cluster: ObservedCluster, decisions: Partial<Decisions> = {}): s
 
 function nextAction(cluster: ObservedCluster, decisions: Partial<Decisions> = {}): RepairAction {
   const next = decideNextStep(cluster, { gone: [], replace: [], ...decisions });
-  assert.ok(isAction(next), JSON.stringify(next));
+  assert.ok(isAction(next), decide(cluster, decisions));
   return next;
 }
 
@@ -114,6 +116,31 @@ describe('a repair refuses', () => {
     const data = { file: 'a', needs, minRevision: 1n, kept: backup, members: [] };
     const plan = planNewCluster(cluster, nextAction(cluster, { backup }), data, run);
     assert.deepEqual(plan, { reason: 'aboveQuota', names: ['m1'] });
+  });
+});
+
+describe('an action that is prepared again after its confirmation', () => {
+  const cluster = observe(['none', 'none', 'off']);
+  const [first = assert.fail(), , third = assert.fail()] = cluster.members;
+
+  function prepare(revision: number, gone = [third], more: Partial<PreparedAction> = {}): PreparedAction {
+    const action = { ...nextAction(cluster, { backup, gone: ['m3'] }), gone };
+    const needs = { bytes: 1, release: '3.6', keyNames: [] };
+    const data = { file: 'a', needs, minRevision: 1n, kept: { ...backup, revision }, members: [] };
+    const plan = planNewCluster(cluster, action, data, run);
+    assert.ok(!('reason' in plan));
+    return { action, run: beginRun(plan, new Map()), ...more };
+  }
+
+  it('is carried out if it keeps at least as much', () => {
+    assert.equal(losesNoMore(prepare(5), prepare(5)), true);
+    assert.equal(losesNoMore(prepare(5), prepare(6)), true);
+  });
+
+  it('is not if it keeps less, gives up a further machine, or has a new surprise', () => {
+    assert.equal(losesNoMore(prepare(5), prepare(4)), false);
+    assert.equal(losesNoMore(prepare(5), prepare(5, [first, third])), false);
+    assert.equal(losesNoMore(prepare(5), prepare(5, [third], { notAsked: [third] })), false);
   });
 });
 
