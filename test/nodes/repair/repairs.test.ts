@@ -145,7 +145,7 @@ describe('etcdscope repair on real nodes', function () {
     for (const option of ['--undo', '--abandon']) {
       await repair(`--ssh cp1 --ssh cp2 ${option} --yes`, refused('also requires cp3'));
     }
-    await repair(`${allHosts} --abandon --yes`, /etcd stays stopped on cp1.*is given up.*exit [12]$/s);
+    await repair(`${allHosts} --abandon --yes`, /etcd stays stopped on cp1.*is given up.*exit 1$/s);
     await repair(`${allHosts} --abandon --yes`, refused('No repair is open'));
     await repair(restore, repaired);
   });
