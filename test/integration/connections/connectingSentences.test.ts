@@ -14,6 +14,8 @@ interface Mistake {
   /** In place of the scheme that the server speaks. */
   readonly scheme?: 'http' | 'https';
   readonly sentence: RegExp;
+  /** Our etcd 3.4 is built with an old Go, which has one alert for all certificates that it rejects. */
+  readonly sentenceOf34?: RegExp;
 }
 
 const trusted = ({ ca }: TestCertificates): TlsOptions => ({ ca });
@@ -48,6 +50,7 @@ const mistakes: readonly Mistake[] = [
     server: { tls: 'mutual' },
     tls: ({ ca, otherClient }) => ({ ca, ...otherClient }),
     sentence: /^'lab' .* rejected the client certificate\. It is signed by 'etcdscope other CA'/,
+    sentenceOf34: /^'lab' .* rejected the client certificate\. The member does not say why.* --trusted-ca-file/,
   },
   {
     title: 'an expired client certificate',
@@ -73,7 +76,7 @@ const mistakes: readonly Mistake[] = [
 describe('what is said when a connection cannot be made @oldEtcd', function () {
   this.timeout(60_000);
 
-  for (const { title, server, tls = trusted, scheme, sentence } of mistakes) {
+  for (const { title, server, tls = trusted, scheme, sentence, sentenceOf34 = sentence } of mistakes) {
     it(title, async () => {
       const etcd = await startEtcd(server);
       try {
@@ -83,10 +86,11 @@ describe('what is said when a connection cannot be made @oldEtcd', function () {
           configuration: { id: 'lab', name: 'lab', endpoints, tls: { caFile: '/pki/ca.crt' } },
           state: { kind: 'disconnected' },
         };
+        const expected = etcd.binaries.version.startsWith('3.4.') ? sentenceOf34 : sentence;
         await assert.rejects(openEtcd({ endpoints, tls: options }), error => {
           assert.ok(isEtcdscopeError(error));
           const subject = errorSubject(error, { all: [lab] });
-          assert.match(errorTexts()[error.code].sentence(subject), sentence);
+          assert.match(errorTexts()[error.code].sentence(subject), expected);
           return true;
         });
       } finally {

@@ -95,6 +95,8 @@ describe('the diagnosis of members with different data @newEtcd', function () {
       await eventually('the compaction on each member', async () =>
         etcd.members.every(each => finished.test(each.log())),
       );
+      // etcd 3.4 saves its place in the log only with a write, and would repeat the compaction at its start.
+      await etcd.etcdctl(['put', '/d', value]);
       assert.equal((await diagnoseAt(String(etcd.endpoints))).verdict.level, 'good');
 
       await forgetCompaction(third);
