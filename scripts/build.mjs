@@ -43,6 +43,23 @@ const compressedSqlite = {
 };
 
 /**
+ * gRPC needs its loader of .proto files only to serve channelz and to balance load with ORCA. etcdscope does neither, and
+ * ships none of these files. With the loader, each command that connects would parse 150 KB more.
+ * @type {import('esbuild').Plugin}
+ */
+const grpcWithoutLoader = {
+  name: 'grpc-without-loader',
+  setup(build) {
+    build.onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ path, importer }) =>
+      /grpc-js.build.src.(channelz|orca)\.js$/.test(importer) ? { path, namespace: 'for-grpc' } : undefined,
+    );
+    build.onLoad({ filter: /.*/, namespace: 'for-grpc' }, () => ({
+      contents: "throw new Error('This bundle has no loader for channelz or ORCA.');",
+    }));
+  },
+};
+
+/**
  * Returns a module that exports each value of VS Code's API. The bundle keeps only those that are used, unless a file
  * uses `vscode` as a whole, as in `const { window } = vscode`.
  */
@@ -74,7 +91,7 @@ const bundle = {
   ...forNode,
   bundle: true,
   minify: production,
-  plugins: [compressedSqlite],
+  plugins: [compressedSqlite, grpcWithoutLoader],
   // Its main file is a UMD module, which loads its parts in a way that no bundler can follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
 };
@@ -103,7 +120,7 @@ const extension = {
   outdir: 'dist',
   outExtension: { '.js': '.mjs' },
   chunkNames: '[name]-[hash]',
-  plugins: [compressedSqlite, requiredVscode],
+  plugins: [...bundle.plugins, requiredVscode],
   metafile: production,
   banner: { js: commonJsNames },
 };
