@@ -4,8 +4,7 @@ import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/
 import type { TlsOptions } from '../core/etcd/clusterTypes';
 import type { EtcdStore, Timeouts } from '../core/etcd/etcdStore';
 import type { EtcdOptions } from '../core/etcd/openEtcd';
-import { collectMembers } from '../core/health/collectMembers';
-import { type ClusterCondition, conditionOf } from '../core/health/memberState';
+import type { ClusterCondition } from '../core/health/memberState';
 import { type ConnectionConfiguration, wayText } from '../report/connectionConfiguration';
 import type { OpenConnection, OpenedCluster, SecretKind } from './openedConnection';
 import { readPemFile } from './readPemFile';
@@ -178,6 +177,9 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
     throwIfAborted(signal);
     return { unreachable: [], ...(isOutage(outage) && { outage }) };
   }
+  // Most commands never ask for the condition, so they do not load this.
+  const { collectMembers } = await import('../core/health/collectMembers');
+  const { conditionOf } = await import('../core/health/memberState');
   const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
   if (!condition.outage) {
     return condition;

@@ -8,8 +8,7 @@ import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { walkValues } from '../../core/keyspace/walkKeys';
 import { type AtRestNames, isEncryptedAtRest, readAtRestNames } from '../../core/kubernetes/atRestLabel';
-import type { DecodedValue } from '../../core/kubernetes/decodedValue';
-import { isLineWithEnd } from '../../core/kubernetes/describeChange';
+import { type DecodedValue, isLineWithEnd } from '../../core/kubernetes/decodedValue';
 import { isJsonObject, objectAt } from '../../core/kubernetes/json';
 import { matchesSelector, parseLabelSelector } from '../../core/kubernetes/objectKinds';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
@@ -28,9 +27,8 @@ import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { chooseEditMode } from '../values/shared/documentFormat';
 import { streamNames } from './listCapability';
-import { type ObjectTables, readObjectTables, type TableRequest } from './objectTables';
 import { describeAges, formatObjectTables, objectTablesView } from './objectTablesView';
-import { watchObjectTable } from './watchObjectTable';
+import type { ObjectTables, TableRequest } from './shared/objectTables';
 
 const maxSelectorLength = 2000;
 
@@ -151,7 +149,7 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
     }
     context.completeness?.isAbout((named.directories ?? [named.key]).map(prefixRange));
     // People share reports. The streams print what kubectl prints.
-    return readObjectTables(source, { ...tableRequest(input, named), hidesSecrets: true }, context);
+    return readTables(source, { ...tableRequest(input, named), hidesSecrets: true }, context);
   },
   report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
@@ -197,6 +195,12 @@ function withoutWatch(stream: Stream): Stream {
   };
 }
 
+/** Loads the columns of all kinds only now, because the `get` of a single value needs none of them. */
+async function readTables(source: Source, request: TableRequest, context: RunContext): Promise<ObjectTables> {
+  const { readObjectTables } = await import('./shared/objectTables');
+  return readObjectTables(source, request, context);
+}
+
 /** Yields what kubectl prints for types, or for one object. */
 async function* streamTables(
   width: TableWidth,
@@ -209,10 +213,12 @@ async function* streamTables(
   const throwIfMissing = () => request.key && run(source, input, context);
   if (input.watch) {
     await throwIfMissing();
+    // It needs the texts of all errors, which would slow every other `get` down.
+    const { watchObjectTable } = await import('./watchObjectTable');
     yield* watchObjectTable(source, request, context);
     return;
   }
-  const result = await readObjectTables(source, request, context);
+  const result = await readTables(source, request, context);
   if (result.tables.every(({ rows }) => rows.length === 0)) {
     await throwIfMissing();
     context.warn?.(l10n.t('No objects were found.'));
@@ -253,7 +259,7 @@ async function* names(source: Source, input: Input, context: RunContext): AsyncG
   const request = tableRequest(input, context.named);
   if (request.selector) {
     // A script could delete what it gets, so an object with unknown labels is omitted.
-    for (const { rows } of (await readObjectTables(source, request, context)).tables) {
+    for (const { rows } of (await readTables(source, request, context)).tables) {
       yield rows.map(({ key, health }) => (health === 'unreadable' ? '' : `${key}\n`)).join('');
     }
     return;

@@ -5,7 +5,7 @@ import type { ReportSection, ReportView } from '../../report/reportView';
 import { sourceHeader } from '../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
 import { AlignedLines } from './alignedLines';
-import type { ObjectTable, ObjectTables } from './objectTables';
+import type { ObjectTable, ObjectTables } from './shared/objectTables';
 
 /** Yields the text that kubectl prints. */
 export function* formatObjectTables({ tables }: ObjectTables): Generator<string> {

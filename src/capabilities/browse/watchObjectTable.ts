@@ -10,7 +10,7 @@ import type { RunContext } from '../capability';
 import { currentStore, type Source } from '../source';
 import { utcTimeText } from '../timeSpanTexts';
 import { AlignedLines } from './alignedLines';
-import { freshnessText } from './freshnessText';
+import { freshnessText } from './shared/freshnessText';
 import {
   type ArrangedColumns,
   arrangeColumns,
@@ -20,7 +20,7 @@ import {
   openRequestedRows,
   requestedSpan,
   type TableRequest,
-} from './objectTables';
+} from './shared/objectTables';
 
 /** Undefined for an object that the selector does not match. */
 type Selected = ObjectCells | undefined;

@@ -16,7 +16,7 @@ import { nameText, numberText } from '../../report/messageText';
 import type { ReportAction, ReportSection, ReportTable, ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
 import { type Capability, field, inputOf, jsonFormat, type Medium, type RunContext } from '../capability';
-import { describing } from '../keyContent';
+import { describing } from '../describeWrite';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
 import type { Source } from '../source';

@@ -19,7 +19,7 @@ import { numberText, numberTexts, shortened } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
-import { describeWrite } from '../keyContent';
+import { describeWrite } from '../describeWrite';
 import { collectPage, type Listed, limitField, pageText } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import { resolveRevision } from '../resolveRevision';

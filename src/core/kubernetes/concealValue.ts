@@ -7,13 +7,13 @@ import type { DecodedValue } from './decodedValue';
 import { decodeValue } from './decodeValue';
 import { isSecretField, secretElements, wordsBefore } from './internal/secrets/secretFields';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
+import { isHelmConfigMap } from './objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
 import { writeJson } from './renderValue';
 import {
   containsSecretObject,
   credentialsIn,
   hasCredential,
-  isHelmConfigMap,
   isSecretByName,
   isSecretKind,
   looksRandom,

@@ -96,3 +96,8 @@ export function readYamlDocument(text: string, options: ParseOptions & SchemaOpt
     throw error instanceof YamlNestingError ? new ProblemError('tooDeep', error.offset) : error;
   }
 }
+
+/** Returns true for a text of one line that ends with a line end, as `echo` writes it. In JSON, that has no meaning. */
+export function isLineWithEnd({ format, text = '' }: DecodedValue): boolean {
+  return format === 'text' && /^[^\r\n]+[\r\n]+$/.test(text);
+}

@@ -2,7 +2,7 @@
 
 import { equalBytes } from '../base/bytes';
 import type { AtRestNames } from './atRestLabel';
-import type { DecodedValue } from './decodedValue';
+import { type DecodedValue, isLineWithEnd } from './decodedValue';
 import { changedLines, compareObjects, type FieldChanges, hasLines, withoutLastBreaks } from './fieldChanges';
 import { readSpans } from './internal/encode/byteWriter';
 import {
@@ -519,11 +519,6 @@ export type FormatChange =
 const maxFields = 20_000;
 const maxDepth = 32;
 const maxChanges = 20;
-
-/** Returns true for a text of one line that ends with a line end, as `echo` writes it. In JSON, that has no meaning. */
-export function isLineWithEnd({ format, text = '' }: DecodedValue): boolean {
-  return format === 'text' && /^[^\r\n]+[\r\n]+$/.test(text);
-}
 
 /** Returns true if the neighbors of a key can change the result of {@link formatChanges} for this value. */
 export function dependsOnNeighbors(edited: DecodedValue): boolean {

@@ -7,9 +7,8 @@ import type { DecodedValue } from './decodedValue';
 import { addressNotes, cleanedFields } from './internal/manifests/cleanedFields';
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from './json';
-import { fieldsThat, groupOf, placesOf, withField, without } from './objectKinds';
+import { fieldsThat, groupOf, isHelmConfigMap, placesOf, withField, without } from './objectKinds';
 import { writeYaml } from './renderValue';
-import { isHelmConfigMap } from './secretNames';
 
 /**
  * Built-in kinds in the order in which they must be applied: each after what it refers to. The blank stands for all

@@ -3,7 +3,8 @@
 import { latin1FromBytes } from '../base/bytes';
 import type { DecodedValue } from './decodedValue';
 import { isVendorToken } from './internal/secrets/vendorTokens';
-import { type JsonValue, objectAt, textAt } from './json';
+import { type JsonValue, objectAt } from './json';
+import { isHelmConfigMap } from './objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
 
 // Judges by a name whether its value is secret: the name of a field, a variable, an option or a key.
@@ -384,19 +385,6 @@ const secretObject =
 /** Returns true if a text in a value defines a Secret, or the keys that encrypt them. */
 export function containsSecretObject(value: Uint8Array): boolean {
   return secretObject.test(latin1FromBytes(value));
-}
-
-/** How gzip begins in base64. */
-export const packedReleaseStart = 'H4sI';
-
-/**
- * Returns true for a ConfigMap with a Helm release, as `HELM_DRIVER=configmap` writes it (helm/helm,
- * pkg/storage/driver/cfgmaps.go). It is as secret as a Secret: a release contains all values of its chart, and the
- * Secrets that were made of them.
- */
-export function isHelmConfigMap(object: JsonValue | undefined): boolean {
-  const release = textAt(object, 'kind') === 'ConfigMap' && textAt(object, 'data', 'release');
-  return typeof release === 'string' && release.startsWith(packedReleaseStart);
 }
 
 /** `OAuth…` are those of OpenShift. */

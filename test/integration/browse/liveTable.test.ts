@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
+import { readObjectTables } from '../../../src/capabilities/browse/shared/objectTables';
 import { bytesFromText, concatBytes, latin1FromBytes } from '../../../src/core/base/bytes';
 import { leaseText, prefixRange } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { copyFile, open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readObjectTables } from '../../../src/capabilities/browse/objectTables';
+import { readObjectTables } from '../../../src/capabilities/browse/shared/objectTables';
 import { whyCapability } from '../../../src/capabilities/history/whatChanged/whyCapability';
 import { snapshotSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';

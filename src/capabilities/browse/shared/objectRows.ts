@@ -1,9 +1,9 @@
 /** Makes the row of a stored object, with the cells that kubectl prints. The terminal and the tab both draw from it. */
 
-import { bytesFromText } from '../../core/base/bytes';
-import { throwUnless } from '../../core/base/errors';
-import type { KeyValue } from '../../core/base/keyValue';
-import type { ValueWork } from '../../core/inspection/inspect';
+import { bytesFromText } from '../../../core/base/bytes';
+import { throwUnless } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import type { ValueWork } from '../../../core/inspection/inspect';
 import {
   type CellMaker,
   type CellSettings,
@@ -11,18 +11,18 @@ import {
   createCellMaker,
   type ObjectCells,
   orderTask,
-} from '../../core/inspection/valueTasks';
-import { readKey } from '../../core/keyspace/keyReads';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { keyText } from '../../core/keyspace/keyText';
-import { isEncryptedAtRest } from '../../core/kubernetes/atRestLabel';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
-import type { JsonValue } from '../../core/kubernetes/json';
-import { findBuiltInTable } from '../../core/kubernetes/kubectlTables';
-import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
-import type { RunContext } from '../capability';
-import { readShownContent } from '../keyContent';
-import { definitions } from '../search/resourceDirectories';
+} from '../../../core/inspection/valueTasks';
+import { readKey } from '../../../core/keyspace/keyReads';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
+import type { JsonValue } from '../../../core/kubernetes/json';
+import { findBuiltInTable } from '../../../core/kubernetes/kubectlTables';
+import { describeRegistryKey, registryOfKey } from '../../../core/kubernetes/registryPath';
+import type { RunContext } from '../../capability';
+import { readShownContent } from '../../keyContent';
+import { definitions } from '../../search/resourceDirectories';
 
 export interface ObjectRows extends Pick<CellMaker, 'columns' | 'hidesName'>, ValueWork<ObjectCells> {
   /** Such as `pods`. */

@@ -2,24 +2,24 @@
 
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
-import { getOrCreate, presentItems } from '../../core/base/collections';
-import { nextKey, prefixRange } from '../../core/base/keyValue';
-import { mapPages } from '../../core/inspection/inspect';
-import type { ObjectCells } from '../../core/inspection/valueTasks';
-import { currentRevision } from '../../core/keyspace/keyReads';
-import type { KeyspaceReader, Span } from '../../core/keyspace/keyspaceReader';
-import { keyText } from '../../core/keyspace/keyText';
-import { walkSpans } from '../../core/keyspace/walkKeys';
-import type { JsonObject } from '../../core/kubernetes/json';
-import { matchesSelector } from '../../core/kubernetes/objectKinds';
-import type { TableWidth } from '../../core/kubernetes/tableLayout';
-import { cellText } from '../../core/kubernetes/tableLayout';
-import { keysText } from '../../report/messageText';
-import type { RunContext } from '../capability';
-import { readerAt } from '../keyContent';
-import { timeOfRevision } from '../revisionTimes';
-import { currentStore, type Source } from '../source';
-import { type SourceFacts, sourceFacts } from '../sourceFacts';
+import { getOrCreate, presentItems } from '../../../core/base/collections';
+import { nextKey, prefixRange } from '../../../core/base/keyValue';
+import { mapPages } from '../../../core/inspection/inspect';
+import type { ObjectCells } from '../../../core/inspection/valueTasks';
+import { currentRevision } from '../../../core/keyspace/keyReads';
+import type { KeyspaceReader, Span } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import { walkSpans } from '../../../core/keyspace/walkKeys';
+import type { JsonObject } from '../../../core/kubernetes/json';
+import { matchesSelector } from '../../../core/kubernetes/objectKinds';
+import type { TableWidth } from '../../../core/kubernetes/tableLayout';
+import { cellText } from '../../../core/kubernetes/tableLayout';
+import { keysText } from '../../../report/messageText';
+import type { RunContext } from '../../capability';
+import { readerAt } from '../../keyContent';
+import { timeOfRevision } from '../../revisionTimes';
+import { currentStore, type Source } from '../../source';
+import { type SourceFacts, sourceFacts } from '../../sourceFacts';
 import { type ObjectRows, openObjectRows } from './objectRows';
 
 export interface ObjectRow {

@@ -20,9 +20,9 @@ import { durationText, numberText, shortened } from '../../../report/messageText
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../../clusterChange';
 import { optionName } from '../../commandText';
+import { describeWrite } from '../../describeWrite';
 import { decrypted } from '../../encryption/shared/connectionCodec';
 import { isEncryptionInUse, unusedKeyText } from '../../encryption/shared/encryptionInUse';
-import { describeWrite } from '../../keyContent';
 import { namespaceFields, objectField } from '../../nameFields';
 import { brokenSentence } from '../../values/brokenSentence';
 import { editProblemSentence } from '../../values/editProblemSentence';

@@ -4,7 +4,7 @@ import type { DescribedChange } from '../../../core/kubernetes/describeChange';
 import { readTogether } from '../../../core/writes/changePlan';
 import { readStates } from '../../../core/writes/objectIdentities';
 import type { RunContext } from '../../capability';
-import { describeWrite } from '../../keyContent';
+import { describeWrite } from '../../describeWrite';
 import type { Source } from '../../source';
 import type { Side } from './comparisonRequest';
 import type { ListedDifference } from './differenceList';

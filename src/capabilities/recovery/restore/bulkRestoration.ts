@@ -32,7 +32,7 @@ import {
   questionOf,
   refusedChange,
 } from '../../clusterChange';
-import { describeWrite } from '../../keyContent';
+import { describeWrite } from '../../describeWrite';
 import { writeOf } from '../../keys/applyPlan';
 import { outcomeSentences } from '../../keys/outcomeSentences';
 import { recoveryNoteOf } from '../../keys/recoveryNote';

@@ -11,7 +11,8 @@ import { keyFromInput, namesOf, prefixFromInput } from '../../../report/keyInput
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, refusedChange } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
-import { describeWrite, revisionOfKey } from '../../keyContent';
+import { describeWrite } from '../../describeWrite';
+import { revisionOfKey } from '../../keyContent';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
 import { type ChangedCluster, writableCluster } from '../../keys/shared/changedCluster';
 import { changeLine } from '../../keys/shared/changeLines';

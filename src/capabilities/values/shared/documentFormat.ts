@@ -2,10 +2,9 @@ import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { corruptedObjectAt } from '../../../core/kubernetes/decodeValue';
 import type { MessageType } from '../../../core/kubernetes/messageType';
 import type { Notation } from '../../../core/kubernetes/notation';
-import { kindOfResource } from '../../../core/kubernetes/objectKinds';
+import { isHelmConfigMap, kindOfResource } from '../../../core/kubernetes/objectKinds';
 import { hasWrongFieldType } from '../../../core/kubernetes/objectParts';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { isHelmConfigMap } from '../../../core/kubernetes/secretNames';
 
 /**
  * Maximum size of a value that is shown completely, in bytes. Editors are slow with larger ones; etcd accepts 1.5 MiB

@@ -1,7 +1,8 @@
 /** The two kinds of table: objects with the columns of kubectl, and other keys with their values, leases and locks. */
 
 import * as l10n from '@vscode/l10n';
-import { findAgeTime, openObjectRows } from '../../../capabilities/browse';
+import { openObjectRows } from '../../../capabilities/browse/shared/objectRows';
+import { findAgeTime } from '../../../capabilities/browse/shared/objectTables';
 import type { RunContext } from '../../../capabilities/capability';
 import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../capabilities/keys/shared/objectDetails';
 import { currentStore, type Source } from '../../../capabilities/source';

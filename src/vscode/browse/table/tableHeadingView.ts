@@ -1,6 +1,7 @@
 /** The line above a table: how many rows it has, and why they may be old or incomplete. */
 import * as l10n from '@vscode/l10n';
-import { describeAges, freshnessText } from '../../../capabilities/browse';
+import { describeAges } from '../../../capabilities/browse';
+import { freshnessText } from '../../../capabilities/browse/shared/freshnessText';
 import { Completeness } from '../../../capabilities/completeness';
 import { prefixRange } from '../../../core/base/keyValue';
 import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/tableMessages';
