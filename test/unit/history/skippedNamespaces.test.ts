@@ -34,7 +34,7 @@ describe('the headline about one object', function () {
   this.timeout(60_000);
   const recording = ['--wal', join(folder, 'bad-rollout.tar.gz')];
 
-  it('begins with that object, names the image that cannot be pulled, and says what was skipped', async () => {
+  it('begins with that object, names the image that cannot be pulled, and says what was skipped @slow', async () => {
     const { stdout: table } = await runCommandLine(['get', 'pods', '-n', 'shop', ...recording]);
     const [, pod] = /^(\S+) .*(ImagePull|ErrImage)/m.exec(table) ?? assert.fail(table);
     for (const [name, subject] of [

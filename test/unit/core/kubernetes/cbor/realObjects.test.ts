@@ -10,7 +10,7 @@ import { stored } from './cborBytes';
 describe('kubernetes: the objects of a real cluster in CBOR', function () {
   this.timeout(60_000);
 
-  it('read as they were, and edited as if they had been written so', () => {
+  it('read as they were, and edited as if they had been written so @slow', () => {
     let objects = 0;
     for (const { key, value } of storedKeys()) {
       const { object } = decodeValue(key, value);
