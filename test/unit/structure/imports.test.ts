@@ -105,6 +105,12 @@ const loadedOnFirstUse = {
     'src/cli/program',
     'src/report/errors/plainSentence',
   ],
+  'the time of `get` for one key': [
+    'src/capabilities/browse/shared/objectTables',
+    'src/capabilities/browse/watchObjectTable',
+    'src/core/health/collectMembers',
+    'src/core/health/memberState',
+  ],
   'the size of activation': [
     'src/report/errors/errorSentences',
     'src/vscode/browse/levelPages',
