@@ -96,6 +96,8 @@ async function compile(directory: string, node: string): Promise<void> {
     PATH: `${binaries}${delimiter}${process.env.PATH}`,
     // The headers that belong to this Node come in its package.
     npm_config_nodedir: dirname(binaries),
+    // A log writer and a timer need no optimizer, which takes a third of the time to compile them.
+    CXXFLAGS: `${process.env.CXXFLAGS ?? ''} -O0`,
   };
   try {
     await run('npm', ['rebuild', '--loglevel=error', ...compiledModules], { cwd: directory, environment });
