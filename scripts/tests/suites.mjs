@@ -114,6 +114,8 @@ function preparation(name, load) {
 function mocha(name, options, testMilliseconds = 60_000) {
   const command = node(
     '--enable-source-maps',
+    // Other suites keep the processors busy, so helper threads of the garbage collector would only add work.
+    '--single-threaded-gc',
     'node_modules/mocha/bin/mocha.js',
     '--forbid-only',
     `--timeout=${testMilliseconds}`,
