@@ -97,19 +97,20 @@ const incrementsStart = /^\s*\[\s*\{\s*"etcdEvent"/;
 
 /** Bytes as Latin-1. Sources: the specification of each format; etcd-io/bbolt (`magic`). */
 const signatures: readonly Signature[] = [
-  ['database', databaseMagicAt, databaseMagic],
+  // These come first: what they do not compress, they copy, so the signature of the content can be at its usual place.
   ['gzip', 0, '\x1f\x8b'],
   ['zip', 0, 'PK\x03\x04'],
+  ['zstd', 0, '\x28\xb5\x2f\xfd'],
+  ['xz', 0, '\xfd7zXZ\0'],
+  ['lz4', 0, '\x04\x22\x4d\x18'],
+  ['7z', 0, '7z\xbc\xaf\x27\x1c'],
+  ['database', databaseMagicAt, databaseMagic],
   ['tar', 257, 'ustar'],
   // The first record of a log is a checksum (type 4). Before it are its length, whose upper bytes are 0, and its
   // padding.
   ['log', 8, '\x08\x04\x10'],
   ['sqlite', 0, 'SQLite format 3\0'],
-  ['zstd', 0, '\x28\xb5\x2f\xfd'],
-  ['xz', 0, '\xfd7zXZ\0'],
   ['bzip2', 0, 'BZh'],
-  ['lz4', 0, '\x04\x22\x4d\x18'],
-  ['7z', 0, '7z\xbc\xaf\x27\x1c'],
   ['encrypted', 0, 'age-encryption.org/'],
   ['encrypted', 0, '-----BEGIN AGE ENCRYPTED'],
   ['encrypted', 0, '-----BEGIN PGP MESSAGE'],

@@ -198,7 +198,8 @@ describe('snapshot check @oldEtcd', function () {
   it('reads zstd from a pipe', async () => {
     const { Zstd } = await import('@hpcc-js/wasm-zstd');
     const zstd = await Zstd.load();
-    const packed = Buffer.concat([good.subarray(0, 10_000), good.subarray(10_000)].map(part => zstd.compress(part)));
+    // With only the two meta pages in the first frame, the signature of a database stays at its place.
+    const packed = Buffer.concat([good.subarray(0, 8192), good.subarray(8192)].map(part => zstd.compress(part)));
     // The fifth byte of a frame says that it ends with a checksum.
     const withWrongChecksum = Buffer.concat([zstd.compress(good), Buffer.alloc(4)]);
     withWrongChecksum.writeUInt8(withWrongChecksum.readUInt8(4) | 4, 4);

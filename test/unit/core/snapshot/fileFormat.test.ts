@@ -41,6 +41,17 @@ describe('files that are no snapshot', () => {
     }
   });
 
+  it('are not taken for their content, whose signature a packer has copied', () => {
+    // zstd 1.5 does this with the first pages of a database if they are a frame of their own.
+    const packers = { zstd: '\x28\xb5\x2f\xfd', lz4: '\x04\x22\x4d\x18', xz: '\xfd7zXZ\0', zip: 'PK\x03\x04' };
+    const contents = { '\xed\xda\x0c\xed': 16, ustar: 257, '\x08\x04\x10': 8 };
+    for (const [format, start] of Object.entries(packers)) {
+      for (const [signature, at] of Object.entries(contents)) {
+        assert.equal(formatOf(Buffer.from(start.padEnd(at, 'x') + signature, 'latin1')), format);
+      }
+    }
+  });
+
   it('are never called broken only because nobody knows them', async () => {
     const directory = temporaryFolder();
     const path = join(directory, 'backup.enc');
