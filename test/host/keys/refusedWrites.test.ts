@@ -55,6 +55,17 @@ describe('commands that refuse to write', function () {
     await assertRefused(/API server/, commands.renameKey, key(configMap), bytes('/registry/configmaps/other/a'));
   });
 
+  it('keys are not copied if they are gone, or would be useless under the new name', async () => {
+    const copy = (from: string) => ({
+      rows: [directory(from)],
+      to: connectionId,
+      mapping: { from: bytes(from), to: bytes(from.replace(/\/$/, '2/')) },
+    });
+    await assertRefused(/no such keys/, commands.copyToConnection, copy('/gone/'));
+    await assertRefused(/decrypted/, commands.copyToConnection, copy('/registry/secrets/shop/'));
+    await assertRefused(/part of the object/, commands.copyToConnection, copy('/registry/configmaps/shop/'));
+  });
+
   it('a key at an earlier revision is not changed', async () => {
     const revision = await currentRevision();
     await assertRefused(/Earlier revisions/, commands.renameKey, { ...key('/d/a'), revision }, bytes('/d/c'));

@@ -108,6 +108,15 @@ describe('saving a snapshot that fails', () => {
     await rejectsWith(save(), 'snapshot.notSaved', { reason: 'wrongDigest', path });
   });
 
+  it('detects a byte that was changed on the disk before it was compressed', async () => {
+    const inspect = async (received: string) => {
+      const content = await readFile(received);
+      content.write('O', content.indexOf(marker));
+      await writeFile(received, content);
+    };
+    await rejectsWith(save({ inspect }, `${path}.gz`), 'snapshot.notSaved', { reason: 'EIO' });
+  });
+
   it('names the reason if the folder does not exist', async () => {
     const missing = join(folder, 'missing', 'backup.db');
     await rejectsWith(save({}, missing), 'snapshot.notSaved', { reason: 'ENOENT', path: missing });

@@ -10,6 +10,7 @@ import { moveKeys, undoMove } from '../../../src/core/writes/moveKeys';
 import { undoChanges, undoDeletion } from '../../../src/core/writes/undo';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
+import { ownedObjects } from '../../support/ownedObjects';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 
 const bytes = bytesFromText;
@@ -209,6 +210,22 @@ describe('writes whose response is lost', function () {
     assert.deepEqual({ restored, failed, unknown }, { restored: 0, failed: 0, unknown: names.length });
     assert.deepEqual(await contents(), before);
     assert.equal((await undoChanges(store, { changes: left })).restored, names.length);
+  });
+
+  it('the second write of an object, which gives it its own revision, can remain unknown @slow', async () => {
+    const objects = ownedObjects('shop', 2);
+    const plan = { ...(await planChanges(other, objects)), groupOf: () => 'together' };
+    const [first = '', second = ''] = objects.map(({ key }) => textFromBytes(key));
+    const impatient = await openEtcd({ endpoints: [`http://127.0.0.1:${proxy.port}`], timeouts: { call: 500 } });
+    proxy.loseResponseTo(request => hasTwice(second)(request) && !request.includes(first));
+    const applying = applyChanges(impatient, plan).finally(() => impatient.close());
+    await eventually('the second write', async () => (await other.get(bytes(second)))?.version === 2n);
+    proxy.stall();
+    const report = await applying;
+    proxy.resume();
+    assert.deepEqual([report.outcome, ...report.changes.map(each => each.outcome)], ['stopped', 'done', 'unknown']);
+    assert.equal((await undoChanges(store, report)).restored, 2);
+    assert.deepEqual(await contents(), []);
   });
 
   it('a moved prefix is never split between two names', async () => {

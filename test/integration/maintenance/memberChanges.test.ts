@@ -4,10 +4,11 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectMembers } from '../../../src/core/health/collectMembers';
 import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
-import type { MemberChange } from '../../../src/core/operations/plan';
+import { soon } from '../../../src/core/operations/internal/runStep';
+import { type MemberChange, onceConnected } from '../../../src/core/operations/plan';
 import { planMemberChange } from '../../../src/core/operations/planMembers';
 import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
-import { fillQuota, type RunningEtcd, type StartEtcdOptions, startEtcd } from '../../support/etcd';
+import { fillQuota, type RunningEtcd, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import type { GuardedProcess } from '../../support/etcd/guardedProcess';
 import { keepWriting } from '../../support/etcd/keepWriting';
@@ -139,6 +140,28 @@ describe('changing the members of a cluster @oldEtcd', function () {
       const second = await cluster.change(change);
       assert.deepEqual([second.outcome, ...outcomes(second)], ['done', 'awaitMember done', 'promoteMember done']);
       assert.deepEqual(await cluster.members(), ['member1 voter up', 'second voter up']);
+    }));
+
+  it('gives up a change that etcd keeps refusing', () =>
+    ChangingCluster.use({ members: 1 }, async cluster => {
+      const { store } = cluster;
+      const [endpoint = ''] = store.endpoints;
+      const learner = { peerUrls: await newPeerUrls(), isLearner: true };
+      const plan = await cluster.plan({ kind: 'add', name: 'second', ...learner });
+      const member = await store.maintenance.addMember(endpoint, learner, soon);
+      const promote = () => store.maintenance.promoteMember(endpoint, member, soon);
+      const promoting = onceConnected({ kind: 'promoteMember', member }, { store, plan }, promote, {
+        patienceMilliseconds: 0,
+      });
+      await rejectsWith(promoting, 'operation.stopped', { reason: 'notConnected' });
+    }));
+
+  it('does not continue with a new member that has the id of an old one', () =>
+    ChangingCluster.use({ members: 1 }, async cluster => {
+      const plan = await cluster.plan({ kind: 'add', name: 'second', peerUrls: await newPeerUrls(), isLearner: true });
+      Object.assign(cluster.store.maintenance, { addMember: () => cluster.idOf(0) });
+      const report = await runPlan(cluster.store, plan);
+      assert.deepEqual([report.reason?.facts.reason, report.steps.length], ['membersChanged', 1]);
     }));
 
   it('promotes no learner that it cannot check: etcd would, even if it has died', () =>

@@ -8,10 +8,11 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectFacts } from '../../../src/core/health/checkHealth';
 import { collectMembers } from '../../../src/core/health/collectMembers';
+import { runStep } from '../../../src/core/operations/internal/runStep';
 import { interruptedRun, type PlanStep, pathOf } from '../../../src/core/operations/plan';
 import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
 import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
-import { type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd } from '../../support/etcd';
+import { fillQuota, type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd, withEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';
 import { temporaryFolder } from '../../support/temporaryFolder';
@@ -233,6 +234,19 @@ describe('a plan that is carried out on three members', function () {
     assert.deepEqual([report.outcome, report.reason?.facts.reason], ['stopped', 'notFreed']);
   });
 
+  it('sends nothing over a route that has led to a different member since the last check', async () => {
+    const plan = await planned();
+    const facts = await collectFacts(store);
+    const members = facts.members.map((member, index) => ({
+      ...member,
+      endpoint: facts.members.at(index - 1)?.endpoint ?? '',
+    }));
+    for (const step of plan.steps.filter(({ kind }) => kind === 'defragment' || kind === 'moveLeader')) {
+      const running = runStep(step, { store, plan }, { facts: { ...facts, members } });
+      await rejectsWith(running, 'operation.stopped', { reason: 'endpointShared' });
+    }
+  });
+
   it('stops when leadership moves to a member that is still to be defragmented', async () => {
     const plan = await planned();
     const [, second] = plan.steps.filter(step => step.kind === 'defragment');
@@ -318,6 +332,23 @@ describe('a plan that is carried out on three members', function () {
     await rejectsWith(runPlan(readOnly, await planned(), { journalFolder }), 'store.readOnly');
     readOnly.close();
   });
+});
+
+describe('a plan to free space', () => {
+  it('is not done if a client has filled the quota again', () =>
+    withEtcd({ quota: 16 * 1024 * 1024 }, async ({ open }) => {
+      const store = await open();
+      await fragment(store);
+      const facts = await collectFacts(store);
+      const plan = planFreeSpace(facts, { compactRevision: facts.compaction.value?.currentRevision ?? 0n });
+      const { maintenance } = store;
+      const proveWrites = maintenance.proveWrites.bind(maintenance);
+      Object.assign(maintenance, {
+        proveWrites: (...input: Parameters<typeof proveWrites>) => proveWrites(...input).then(() => fillQuota(store)),
+      });
+      const { outcome, reason } = await runPlan(store, plan, { journalFolder: temporaryFolder() });
+      assert.deepEqual([outcome, reason?.facts.reason], ['stopped', 'aboveQuota']);
+    }));
 });
 
 describe('a plan for a cluster that was restored since', function () {

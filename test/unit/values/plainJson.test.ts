@@ -10,6 +10,7 @@ import { writeJsonLike } from '../../../src/core/kubernetes/internal/plainJson/w
 import { matchValues } from '../../../src/core/kubernetes/internal/search/matchValues';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderValue } from '../../../src/vscode/values/opening/renderDocument';
+import { rejectsWith } from '../../support/etcd/rejectsWith';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 
 /** A scalar as it is written, a list, or the fields of an object by their quoted names. */
@@ -197,6 +198,12 @@ describe('plain JSON', () => {
         assert.equal(textOf(await encodeDocument(text, bytesFromText(stored), registryPrefixes)), write(saved, style));
       }
     }
+  });
+
+  it('is not saved from bytes that are no text', async () => {
+    const text = { target, content: Uint8Array.of(0x7b, 0xff), isFormatted: true, isFromEditor: true };
+    const saving = encodeDocument(text, bytesFromText('{"a":1}'), registryPrefixes);
+    await rejectsWith(saving, 'edit.invalid', { reason: 'notText' });
   });
 
   it('is merged by field, in the style that the other client has stored', () => {
