@@ -35,6 +35,7 @@ export const logFolder = join(root, 'test-results/logs');
  * @property {string} [pattern] The user's regular expression, which they must match.
  * @property {string} [except] A tag that they must not contain.
  * @property {readonly string[]} [paths] The folders and files that the tests must be in, see subjects.mjs.
+ * @property {number} [maxProcesses] For tests that take much less time than their whole files.
  */
 
 const support = 'dist/tests/test/support';
@@ -70,7 +71,7 @@ const suites = [
   mocha('translations', { quick: { except: 'are complete' }, needs: ['build'], load: loads.waiting }),
   mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
   mocha('nodes', { needs: ['build', 'etcd-3.5', 'node-disks'], load: loads.all, maxProcesses: 1 }, 600_000),
-  integration('3.5', { quick: { ...withoutSlow, paths: quickPaths } }),
+  integration('3.5', { quick: { ...withoutSlow, paths: quickPaths, maxProcesses: 3 } }),
   integration('3.4', { selection: { only: '@oldEtcd|@newEtcd' } }),
   integration('3.7', { selection: { only: '@newEtcd' } }),
   integration('3.6', { selection: { only: '@newEtcd' } }),
@@ -187,7 +188,7 @@ function withSelection(suite, narrower) {
   }
   const selection = { ...suite.selection, ...narrower };
   // The times of whole files say nothing about the few tests of a pattern.
-  const maxProcesses = selection.pattern ? 1 : suite.maxProcesses;
+  const maxProcesses = selection.pattern ? 1 : (selection.maxProcesses ?? suite.maxProcesses);
   return { ...suite, selection, maxProcesses, files: findTestFiles(suite.folder, selection) };
 }
 
