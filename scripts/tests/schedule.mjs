@@ -58,8 +58,9 @@ export function createQueue(suites) {
 }
 
 /**
- * Divides test files among the processes of a suite: the longest goes to the process that has the least to do. The
- * journeys of one folder stay together, because they share a window.
+ * Divides test files among the processes of a suite: the longest goes to the process that has the most room. Processes
+ * that start later get less, so that all end at about the same time. The journeys of one folder stay together, because
+ * they share a window.
  *
  * @param {import('./suites.mjs').Suite} suite
  * @param {readonly string[]} files Paths below `test/`.
@@ -76,9 +77,15 @@ export function divideFiles({ folder, load, maxProcesses = Number.POSITIVE_INFIN
   }
   const total = [...groups.values()].reduce((sum, { seconds }) => sum + seconds, 0);
   const count = Math.max(1, Math.floor(Math.min(maxProcesses, (rounds * capacity) / load, total / minProcessSeconds)));
-  const parts = Array.from({ length: count }, () => ({ files: [], seconds: 0 }));
+  const runsInRounds = count * load > capacity;
+  const parts = Array.from({ length: count }, (_, index) => ({
+    files: [],
+    seconds: 0,
+    share: runsInRounds ? count - index : 1,
+  }));
   for (const group of [...groups.values()].sort((a, b) => b.seconds - a.seconds)) {
-    const part = parts.reduce((least, each) => (each.seconds < least.seconds ? each : least));
+    const fullness = ({ seconds, share }) => (seconds + group.seconds) / share;
+    const part = parts.reduce((least, each) => (fullness(each) < fullness(least) ? each : least));
     part.files.push(...group.files);
     part.seconds += group.seconds;
   }
