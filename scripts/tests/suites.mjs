@@ -47,7 +47,8 @@ const inWindow = ['package', 'build', 'etcd-3.5', 'vscode'];
 /** In the order in which they start. Each comes after those that it waits for. @type {readonly Suite[]} */
 const suites = [
   check('package', npm('run', '--silent', 'package')),
-  check('types', node('node_modules/typescript/bin/tsc')),
+  // Each thread would work out the same types again, while other suites wait for its processor.
+  check('types', node('node_modules/typescript/bin/tsc', '--singleThreaded')),
   check('types-media', node('node_modules/typescript/bin/tsc', '-p', 'media')),
   { ...check('release-files', node('scripts/release.mjs')), needs: ['package'], quick: undefined },
   // It leaves the readable form of the extension for the suites that load the checkout.
