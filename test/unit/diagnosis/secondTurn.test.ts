@@ -54,7 +54,7 @@ function chooseFolder(files: Texts, { memberAtFault }: Truth): string | undefine
 describe('the diagnosis of a short paste', function () {
   this.timeout(120_000);
 
-  it('misleads nobody, and gets to the cause by the second turn in 9 of 10 cases', async () => {
+  it('misleads nobody, and gets to the cause by the second turn in 9 of 10 cases @slow', async () => {
     const misleading: string[] = [];
     const missed: string[] = [];
     let count = 0;

@@ -14,10 +14,13 @@ async function searched(query: ValueQuery, ...values: readonly string[]): Promis
 }
 
 describe('a search in values', () => {
-  it('is partial if it skipped a value, or could not decrypt one', async () => {
+  it('is partial if it could not decrypt a value', async () => {
     const text = { kind: 'text', text: 'port' } as const;
     assert.equal((await searched(text, 'port: 1')).isPartial, false);
     assert.equal((await searched(text, 'port: 1', 'k8s:enc:aescbc:v1:key1:0123456789abcdef')).isPartial, true);
+  });
+
+  it('is partial if it skipped a value that takes too long @slow', async () => {
     const slow = await searched({ kind: 'regularExpression', text: '^(a+)+$' }, 'a', `${'a'.repeat(60)}b`);
     assert.deepEqual([slow.state.kind, slow.found.length, slow.isPartial], ['done', 1, true]);
   });

@@ -292,7 +292,10 @@ describe('searchValues', () => {
     assert.equal(await replaced('a.b A.B axb', { kind: 'text', text: 'a.b' }, '$1'), '$1 $1 axb');
     const ports: TextQuery = { kind: 'regularExpression', text: 'port: (\\d+)' };
     assert.equal(await replaced('port: 1\nport: 22', ports, '$1$$ $& $2'), '1$ port: 1 $2\n22$ port: 22 $2');
-    assert.equal(await replaced(slowText, slowQuery, ''), undefined);
+  });
+
+  it('replaces nothing in a value that takes too long @slow', async () => {
+    assert.equal(await replacementsInThread(slowText, slowQuery, ''), undefined);
   });
 
   it('finds the line of a field in the document', async () => {
