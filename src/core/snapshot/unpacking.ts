@@ -103,6 +103,8 @@ const signatures: readonly Signature[] = [
   ['zstd', 0, '\x28\xb5\x2f\xfd'],
   ['xz', 0, '\xfd7zXZ\0'],
   ['lz4', 0, '\x04\x22\x4d\x18'],
+  // What `lz4 -l` writes.
+  ['lz4', 0, '\x02\x21\x4c\x18'],
   ['7z', 0, '7z\xbc\xaf\x27\x1c'],
   ['database', databaseMagicAt, databaseMagic],
   ['tar', 257, 'ustar'],
@@ -125,7 +127,12 @@ const patterns: readonly (readonly [FileFormat, RegExp])[] = [
 
 /** Returns undefined for a format that is not known here, which says nothing about the file. */
 export function formatOf(bytes: Uint8Array): FileFormat | undefined {
-  const start = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, formatBytes)).toString('latin1');
+  const head = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, formatBytes));
+  if (head.length >= skippableHeaderBytes && isSkippable(head)) {
+    // pzstd begins with such a frame. LZ4 has the same ones, so the next frame decides.
+    return formatOf(head.subarray(skippableHeaderBytes + head.readUInt32LE(4))) === 'lz4' ? 'lz4' : 'zstd';
+  }
+  const start = head.toString('latin1');
   const [found] = signatures.find(([, at, text]) => start.startsWith(text, at)) ?? [];
   if (found !== undefined) {
     return found;
@@ -183,6 +190,8 @@ export function isUnsupported(format: unknown): boolean {
 const frameMagic = 0xfd2fb528;
 /** Without its last four bits. Such a frame has no content. */
 const skippableMagic = 0x184d2a5;
+/** The magic number, and the length of the rest. */
+const skippableHeaderBytes = 8;
 const checksumBytes = 4;
 /** Bytes. `zstd -d` has the same limit by default. */
 const maxWindow = 128 * 1024 ** 2;
@@ -240,7 +249,7 @@ async function* splitFrame(
   stream: ByteStream,
 ): AsyncGenerator<{ bytes: Uint8Array; isLast: boolean; checksum: number | undefined }, void> {
   const magic = await stream.take(4);
-  if (magic.readUInt32LE() >>> 4 === skippableMagic) {
+  if (isSkippable(magic)) {
     await drain(stream.pieces((await stream.take(4)).readUInt32LE()));
     return;
   }
@@ -261,6 +270,10 @@ async function* splitFrame(
     const checksum = isLast && hasChecksum ? content.readUInt32LE(block.length) : undefined;
     yield { bytes: joinBytes([header, blockHeader, content]), isLast, checksum };
   }
+}
+
+function isSkippable(frame: Buffer): boolean {
+  return frame.readUInt32LE() >>> 4 === skippableMagic;
 }
 
 function unsupported(): EtcdscopeError {

@@ -200,6 +200,7 @@ describe('snapshot check @oldEtcd', function () {
     const zstd = await Zstd.load();
     // With only the two meta pages in the first frame, the signature of a database stays at its place.
     const packed = Buffer.concat([good.subarray(0, 8192), good.subarray(8192)].map(part => zstd.compress(part)));
+    const skippableFrame = Buffer.from('502a4d180400000000000000', 'hex');
     // The fifth byte of a frame says that it ends with a checksum.
     const withWrongChecksum = Buffer.concat([zstd.compress(good), Buffer.alloc(4)]);
     withWrongChecksum.writeUInt8(withWrongChecksum.readUInt8(4) | 4, 4);
@@ -209,6 +210,7 @@ describe('snapshot check @oldEtcd', function () {
     for (const [line, input, expected] of [
       ['snapshot check -', withChecksum, /^0 .*is intact/s],
       ['snapshot check -', withWrongChecksum, /^1 .*not usable/s],
+      ['snapshot check -', Buffer.concat([skippableFrame, packed]), /^0 .*is intact/s],
       ['snapshot check -', packed, /^0 .*is intact/s],
       ['snapshot check -', packed.subarray(0, -20), /^1 .*not usable/s],
       ['list /registry/ --snapshot -', packed, /^0 .*secrets/s],

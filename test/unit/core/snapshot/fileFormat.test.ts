@@ -52,6 +52,19 @@ describe('files that are no snapshot', () => {
     }
   });
 
+  it('are recognized behind frames that a reader must skip, and in the legacy form of LZ4', () => {
+    const skipped = (length: number) =>
+      `P*M\x18${String.fromCharCode(length % 256, length >> 8)}\0\0${'x'.repeat(length)}`;
+    for (const [start, format] of [
+      [`${skipped(4)}\x28\xb5\x2f\xfd`, 'zstd'],
+      [`${skipped(4)}${skipped(0)}\x04\x22\x4d\x18`, 'lz4'],
+      [`${skipped(2000)}\x28\xb5\x2f\xfd`, 'zstd'],
+      ['\x02\x21\x4c\x18', 'lz4'],
+    ] as const) {
+      assert.equal(formatOf(Buffer.from(start, 'latin1')), format);
+    }
+  });
+
   it('are never called broken only because nobody knows them', async () => {
     const directory = temporaryFolder();
     const path = join(directory, 'backup.enc');
