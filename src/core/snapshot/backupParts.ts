@@ -6,6 +6,7 @@ import { constants, unzipSync } from 'node:zlib';
 import { groupBy } from '../base/collections';
 import { hasCode } from '../base/errors';
 import { fullPath } from '../base/regularFile';
+import { digestBytes } from './snapshotDescription';
 import { type FileFormat, formatOf, readFormat } from './unpacking';
 
 // A backup of gardener/etcd-backup-restore is a full snapshot, and the incremental ones after it. Their names say which
@@ -171,6 +172,7 @@ export type FileState =
   | 'truncated'
   | 'unreadable'
   | 'foreign'
+  | 'unrecognized'
   | 'unfinished'
   | 'incremental';
 
@@ -300,7 +302,24 @@ function judgeFile({ name, bytes, head, isNamed }: StoredFile): FileState {
   if (format === 'increments') {
     return isNamed ? 'unread' : 'incremental';
   }
+  if (mayHaveUnknownFormat(head, bytes)) {
+    return 'unrecognized';
+  }
   return containers.has(format) && !companionName.test(name) ? 'unread' : 'foreign';
+}
+
+/** The tab. */
+const firstTextByte = 9;
+const minPageBytes = 4096;
+
+/**
+ * Returns true if a file can be an intact backup in a format that is not known here. A job that fails writes text, and
+ * a database whose first bytes are lost still has the size of whole pages.
+ */
+function mayHaveUnknownFormat(head: Uint8Array, bytes: number): boolean {
+  const isText = head.every(byte => byte >= firstTextByte);
+  const hasWholePages = [0, digestBytes].includes(bytes % minPageBytes);
+  return formatOf(head) === undefined && !isText && !hasWholePages;
 }
 
 /** Positions in the first page (etcd-io/bbolt, internal/common/meta.go). */

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { createCipheriv, createHash, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { mkdir, readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
 import xxhash from 'xxhash-wasm';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
@@ -138,6 +138,17 @@ describe('snapshot check @oldEtcd', function () {
         `snapshot check all ${ofCluster()}`,
         new RegExp(`^1 .*not usable.*(${reason}).*newest good one is b-1`, 's'),
       );
+    }
+  });
+
+  it('calls a backup in an unknown format neither good nor broken', async () => {
+    await write('unknown/b-1.db', good, hoursAgo(1));
+    await write('unknown/b-2.db', brotliCompressSync(good));
+    await expectOutput('snapshot check unknown/b-2.db', /^1 .*not verified.*not recognized/s);
+    await expectOutput('snapshot status unknown/b-2.db', /^2 .*not recognized/s);
+    for (const broken of ['Error: context deadline exceeded\n', Buffer.from(good).fill(1, 0, 512)]) {
+      await write('unknown/b-2.db', broken);
+      await expectOutput('snapshot check unknown', /^1 .*not usable.*newest good one is b-1/s);
     }
   });
 

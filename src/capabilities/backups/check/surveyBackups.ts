@@ -137,6 +137,9 @@ async function checkRow(
   return { ...row, time, checks: presentItems([age, ...checks, !isSizeJudged && judgeFileSize(row, older)]) };
 }
 
+/** A file in one of these states can be an intact backup. */
+const undecidedStates: ReadonlySet<FileState> = new Set(['encrypted', 'unreadable', 'unrecognized']);
+
 /** Returns undefined for an archive with something else. */
 async function examineRow(
   access: BackupAccess,
@@ -146,7 +149,7 @@ async function examineRow(
   const only = (judgment: Judgment): Examination => ({ checks: [{ id: 'integrity', ...judgment }] });
   if (row.state !== 'unread') {
     return only({
-      level: row.state === 'encrypted' || row.state === 'unreadable' ? 'unknown' : 'bad',
+      level: undecidedStates.has(row.state) ? 'unknown' : 'bad',
       sentence: describeFileState(row.state),
     });
   }
@@ -181,6 +184,9 @@ export function describeFileState(state: FileState): string {
     truncated: l10n.t('The file is truncated.'),
     unreadable: l10n.t('The file cannot be read by this user.'),
     foreign: l10n.t('The file is not a snapshot of etcd.'),
+    unrecognized: l10n.t(
+      'The file is not recognized as an etcd snapshot. If it is encrypted or packed, check what it contains.',
+    ),
     unfinished: l10n.t('The file is still being written, or was abandoned.'),
     incremental: l10n.t('The file is an incremental backup, without the full one before it.'),
   }[state];
