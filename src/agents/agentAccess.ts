@@ -1,7 +1,6 @@
 import { isRecord } from '../core/base/collections';
-import type { EtcdReader } from '../core/etcd/etcdStore';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { connectionsOfCluster } from '../sources/settings/protection';
+import { type ClusterMatch, type Membership, matchCluster } from '../sources/protection/matchCluster';
 import type { SettingsFile } from '../sources/settings/userSettings';
 
 /**
@@ -24,27 +23,25 @@ export function namedAccess({ id, name }: ConnectionConfiguration, setting: unkn
 }
 
 /**
- * Returns true if agents must not use a connection because a different one to its cluster is production, or is excluded
- * by its name. A connection that the user has allowed by its own name stays allowed: it can have a user with fewer
+ * Compares a connection with those that keep agents out of their clusters, because they are production, or are excluded
+ * by their names. A connection that the user has allowed by its own name stays allowed: it can have a user with fewer
  * permissions.
  * @param setting The one that applies to `connection`.
- * @param store Its open cluster, to recognize the endpoints of other members.
+ * @param membership That of its open cluster, to recognize the endpoints of other members.
  */
-export async function isOfExcludedCluster(
+export async function matchExcluded(
   connection: ConnectionConfiguration,
   setting: unknown,
   files: readonly SettingsFile[],
-  store?: EtcdReader,
-): Promise<boolean> {
+  membership?: Membership,
+): Promise<ClusterMatch<ConnectionConfiguration>> {
   // The cluster of the command line's options can have the name of an entry by chance.
   const isEntry = files.some(({ entries }) =>
     entries.some(({ id, endpoints }) => id === connection.id && `${endpoints}` === `${connection.endpoints}`),
   );
-  if (connection.file || (isEntry && namedAccess(connection, setting) === true)) {
-    return false;
-  }
+  const isExempt = connection.file || (isEntry && namedAccess(connection, setting) === true);
   const excluded = files.flatMap(({ entries, agentAccess }) =>
     entries.filter(each => !(namedAccess(each, agentAccess) ?? !each.production)),
   );
-  return (await connectionsOfCluster(connection, excluded, store)).length > 0;
+  return matchCluster(connection, isExempt ? [] : excluded, membership);
 }

@@ -9,18 +9,21 @@ import { Concealer } from '../capabilities/concealer';
 import type { AtRest } from '../capabilities/encryption/shared/atRestValues';
 import { openAtRest } from '../capabilities/encryption/shared/openAtRest';
 import { readKeyFile } from '../capabilities/encryption/shared/readConfiguration';
+import { refuseIfReadOnly, withProtection } from '../capabilities/protection';
 import { type Host, runCapability } from '../capabilities/runCapability';
 import type { Source } from '../capabilities/source';
 import { isRecord, presentItems } from '../core/base/collections';
 import { count } from '../core/base/shape';
-import type { EtcdReader } from '../core/etcd/etcdStore';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
+import { describeUnidentified } from '../report/protectionTexts';
 import { textOfReport } from '../report/writers/reportText';
+import { decideProtection } from '../sources/protection/decideProtection';
+import { membershipOf } from '../sources/protection/matchCluster';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import type { SettingsFile } from '../sources/settings/userSettings';
-import { isOfExcludedCluster } from './agentAccess';
+import { matchExcluded } from './agentAccess';
 import { agentFields, connectionsTool, maxBytes, tools, usualBytes } from './toolList';
 
 /** The connections of the front end that serves the agent: VS Code, or the MCP server of the command line. */
@@ -63,22 +66,28 @@ export async function callTool(
   let connections: readonly ConnectionConfiguration[] = [];
   try {
     const { connections: offered, agentAccess, files } = await host.connections();
-    const isExcluded = (connection: ConnectionConfiguration, store?: EtcdReader) =>
-      isOfExcludedCluster(connection, agentAccess, files, store);
-    const excluded = await Promise.all(offered.map(each => isExcluded(each)));
-    connections = offered.filter((_, index) => !excluded[index]);
+    const matches = await Promise.all(offered.map(each => matchExcluded(each, agentAccess, files)));
+    connections = offered.filter((_, index) => matches[index]?.same.length === 0);
     const open = async (configuration: ConnectionConfiguration) => {
       const source = await host.open(configuration);
       // Only the cluster itself knows its other members.
-      if (await isExcluded(configuration, source.store)) {
+      const membership = source.store && membershipOf(source.store, signal);
+      const { same, undecided, unresolvedHost } = await matchExcluded(configuration, agentAccess, files, membership);
+      if (same.length > 0) {
         throw new ToolError('This connection leads to a cluster that agents may not use.');
+      }
+      if (undecided.length > 0) {
+        // The name of a member comes from the cluster, and this text is not marked as data.
+        const reason = describeUnidentified(unresolvedHost && 'one of its host names');
+        throw new ToolError(`${reason} It may be a cluster that agents may not use. Try again later.`);
       }
       return source;
     };
+    const entries = files.flatMap(file => file.entries);
     const [data, advice] =
       name === connectionsTool
         ? listOf(connections, host)
-        : await run({ ...host, open }, connections, name, input, signal);
+        : await run({ ...host, open }, { connections, entries }, name, input, signal);
     return { text: answerOf(data, advice, input), isError: false };
   } catch (error) {
     const all = connections.map(configuration => ({ configuration }));
@@ -106,9 +115,16 @@ function listOf(connections: readonly ConnectionConfiguration[], { diagnostics }
   ];
 }
 
+interface CallScope {
+  /** The connections that agents may use. */
+  readonly connections: readonly ConnectionConfiguration[];
+  /** All connections of the settings, whose marks protect their clusters. */
+  readonly entries: readonly ConnectionConfiguration[];
+}
+
 async function run(
   host: AgentHost,
-  connections: readonly ConnectionConfiguration[],
+  { connections, entries }: CallScope,
   name: string,
   { connection, what, page: _, maxBytes: _size, ...given }: Readonly<Record<string, unknown>>,
   signal: AbortSignal,
@@ -145,7 +161,8 @@ async function run(
   }
   const configuration = allowed(connection);
   const checked = checkedInput(capability, choice, given);
-  const whole = await host.open(configuration);
+  const opened = await host.open(configuration);
+  const whole = capability.effect === 'changes' ? await requireChangeable(opened, entries, signal) : opened;
   const isKeyless = await usesTokenOrArchive(whole);
   const source = isKeyless ? withoutKeys(whole) : whole;
   const answer = await runCapability(capability, source, checked, createHost(host, allowed, isKeyless, signal));
@@ -169,6 +186,20 @@ async function run(
     options,
   ];
   return [report, `Nothing was changed. A person can review and start this change with:\n${command.join(' ')}`];
+}
+
+/**
+ * Returns a source with the marks that it has from other connections, to prepare a change.
+ * @throws EtcdscopeError as `refuseIfReadOnly` does.
+ */
+async function requireChangeable(source: Source, entries: CallScope['entries'], signal: AbortSignal): Promise<Source> {
+  if (!source.store) {
+    return source;
+  }
+  const protection = await decideProtection(source.configuration, entries, membershipOf(source.store, signal));
+  const configuration = withProtection(source.configuration, protection);
+  refuseIfReadOnly(configuration);
+  return { ...source, configuration };
 }
 
 /**

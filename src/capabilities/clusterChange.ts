@@ -56,7 +56,8 @@ export interface ApplyContext extends ChangeControl {
   /**
    * Returns the store that changes the cluster for which the change was planned. That can be long ago, so it connects
    * again if necessary.
-   * @throws EtcdscopeError `cluster.replaced` if the cluster was restored or replaced since; the errors of connecting.
+   * @throws EtcdscopeError `cluster.replaced` if the cluster was restored or replaced since; the errors of connecting;
+   * those of `sources/protection/admitChange.ts` if the protection of the cluster does not allow the change.
    */
   readonly writer: (planned: ClusterSource) => Promise<EtcdStore>;
 }

@@ -1,8 +1,9 @@
 import type { Diagnosis } from '../core/diagnosis/diagnose';
+import type { LiveAnswer } from '../core/diagnosis/liveAnswer';
 import type { NodeShell } from '../core/nodes/driver';
 import type { NodeSetup } from '../core/nodes/nodeProfile';
 import type { MachineQuestions } from '../core/repair/observedCluster';
-import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import type { Protection } from './protection';
 import type { ClusterSource, FileSource, SurvivingFiles } from './source';
 
 /** The machines that the user has named for a repair. All methods throw `EtcdscopeError`, also `cancelled`. */
@@ -26,9 +27,9 @@ export interface NodeAccess extends MachineQuestions {
   openSnapshot(path: string, signal: AbortSignal): Promise<FileSource & { close(): Promise<void> }>;
   /** Connects with the certificates of the first node, through all that have its endpoint. The front end closes it. */
   openCluster(nodes: readonly [NodeSetup, ...NodeSetup[]], signal: AbortSignal): Promise<ClusterSource>;
-  /** Returns the marks of the user's connections that lead to this host, or to one of these client URLs. */
-  findProtection(
-    host: string,
-    endpoints: readonly string[],
-  ): Promise<Pick<ConnectionConfiguration, 'production' | 'readOnly' | 'protectedBy'> | undefined>;
+  /**
+   * Returns the marks of the user's connections that lead to one of the hosts, or to one of these client URLs.
+   * @param members Empty if no member has returned the list.
+   */
+  decideProtection(endpoints: readonly string[], members: LiveAnswer['members']): Promise<Protection>;
 }

@@ -2,6 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { keyText } from '../core/keyspace/keyText';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { keysText } from '../report/messageText';
+import { describeDoubt } from '../report/protectionTexts';
+import { mayBeProduction } from './protection';
 
 /** What a change does to a cluster, as far as it decides what the user must type. */
 export interface ChangeExtent {
@@ -15,7 +17,7 @@ export interface ChangeExtent {
   readonly isCorrupted?: boolean;
 }
 
-export type ChangeTarget = Pick<ConnectionConfiguration, 'name' | 'production'>;
+export type ChangeTarget = Pick<ConnectionConfiguration, 'name' | 'production' | 'protectionDoubt'>;
 
 /** The maximum number of existing keys that a click can change on a connection that is not marked as production. */
 const maxByClick = 10;
@@ -24,18 +26,30 @@ const maxByClick = 10;
  * Returns what the user must type before a change: the name of the connection, or the prefix whose keys are deleted.
  * Undefined if a click is enough. This is the only rule for all commands that write to a cluster.
  */
-export function textToType({ name, production }: ChangeTarget, extent: ChangeExtent = {}): string | undefined {
+export function textToType(target: ChangeTarget, extent: ChangeExtent = {}): string | undefined {
   const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;
   const isEverything = deletedPrefix?.length === 0;
-  if (!production && !isEverything && !isFromOtherCluster && !isCorrupted && existingKeys <= maxByClick) {
+  if (!mayBeProduction(target) && !isEverything && !isFromOtherCluster && !isCorrupted && existingKeys <= maxByClick) {
     return undefined;
   }
-  return deletedPrefix && !isEverything ? keyText(deletedPrefix) : name;
+  return deletedPrefix && !isEverything ? keyText(deletedPrefix) : nameToType(target);
+}
+
+/**
+ * Returns the name that confirms a change. For a cluster that can be production, these are the names of all connections
+ * that it can be, so that a script which confirms one cluster cannot change a different one.
+ */
+export function nameToType({ name, protectionDoubt }: ChangeTarget): string {
+  return protectionDoubt?.production.join(',') || name;
 }
 
 /** Returns the sentence that asks for {@link textToType}. */
-export function typingPrompt({ name, production }: ChangeTarget, extent: ChangeExtent): string {
+export function typingPrompt(target: ChangeTarget, extent: ChangeExtent): string {
+  const { name, production, protectionDoubt } = target;
   const { existingKeys = 0, deletedPrefix, isFromOtherCluster, isCorrupted } = extent;
+  if (protectionDoubt) {
+    return `${describeDoubt(protectionDoubt)} ${l10n.t('Type {0} to confirm.', textToType(target, extent) ?? name)}`;
+  }
   if (isCorrupted) {
     return l10n.t('These keys are from a corrupted snapshot. Type the name of the connection to write them to it.');
   }

@@ -3,7 +3,6 @@ import type { ChangeControl, ChangeOutcome, ClusterChange } from '../capabilitie
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
 import { shellWord } from '../core/base/safeText';
 import type { EtcdReader } from '../core/etcd/etcdStore';
-import { writerKey } from '../core/etcd/writerKey';
 import { interruptedChanges } from '../core/writes/changeJournal';
 import { shortened, textLanguage } from '../report/messageText';
 import { dateTimeText } from '../report/timeText';
@@ -11,14 +10,15 @@ import { levelSymbols } from '../report/verdictLevels';
 import { jsonText } from '../report/writers/dataFormats';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { terminalText, textOfReport, textOfSection } from '../report/writers/reportText';
+import { grantWriter } from '../sources/protection/admitChange';
 import { exitCodes, type Session } from './session';
+import { readEntries } from './sourceOptions';
 
 const repeatAdvice = 'To finish the change, repeat its command. That is safe: it skips what is done.';
 
 interface Answers {
   readonly output: string;
   readonly yes?: boolean;
-  readonly confirm?: string;
   readonly all?: unknown;
 }
 
@@ -27,7 +27,7 @@ export async function applyChange(
   capability: AnyCapability,
   change: ClusterChange,
   { signal, progress, warn }: ChangeControl,
-  { output, yes, confirm, all }: Answers,
+  { output, yes, all }: Answers,
   session: Session,
 ): Promise<number> {
   const { terminal, options, isJson } = session;
@@ -41,7 +41,7 @@ export async function applyChange(
         : textOfReport(report, { ...terminal.text, showsAll: all === true }),
     );
   }
-  const isConfirmed = yes && (mustType === undefined || confirm === mustType);
+  const isConfirmed = yes && (mustType === undefined || options.confirm?.includes(mustType));
   let outcome: ChangeOutcome | undefined;
   if (terminal.failure) {
     terminal.warn('Nothing was changed.');
@@ -49,7 +49,8 @@ export async function applyChange(
   }
   if (apply && isConfirmed && !options.dryRun) {
     session.isChanging = true;
-    outcome = await apply({ signal, progress, warn, writer: async ({ store }) => store[writerKey] });
+    const request = { readEntries: () => readEntries(options), isConfirmedForProduction: mustType !== undefined };
+    outcome = await apply({ signal, progress, warn, writer: cluster => grantWriter(cluster, request) });
   }
   if (isJson) {
     await terminal.write(formatChangeAsJson(change, isRefused, outcome));

@@ -50,7 +50,6 @@ interface Options extends Readonly<Record<string, unknown>> {
   readonly out?: string;
   readonly failOn?: 'warning' | 'error';
   readonly yes?: boolean;
-  readonly confirm?: string;
   readonly from?: readonly string[];
   readonly auditLog?: readonly string[];
 }
@@ -111,8 +110,10 @@ export function defineCommand(command: Command, capability: AnyCapability, sessi
   const letter = 'watch' in input.fields ? '' : '-w, ';
   command.addOption(new Option(`${letter}--write-out <format>`).choices(outputs).hideHelp());
   if (effect === 'changes') {
-    command.option('--yes', 'Makes the change. Without it, or with --dry-run, only the consequences are printed.');
-    command.option('--confirm <text>', 'For production and for many keys: the text that a run without it asks for.');
+    command.option(
+      '--yes',
+      'Makes the change. Without it, or with --dry-run, only the consequences are printed. Production and many keys also require --confirm.',
+    );
   } else {
     command.option('--out <file>', 'Writes the output to a file that only you can read, completely or not at all.');
     if (!capability.fails) {

@@ -9,7 +9,7 @@ import { throwIfAborted } from '../core/base/errors';
 import { readLogin } from '../sources/etcdctl/givenCluster';
 import { passwordFor, readGivenForTunnel } from './etcdctlOptions';
 import type { Session } from './session';
-import { chooseContext, flagConnection, hasEndpoints, readSettings, settingsConnection } from './sourceOptions';
+import { chooseContext, flagConnection, hasEndpoints, readEntries, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const load = () => import('../sources/diagnostics');
@@ -83,7 +83,7 @@ export async function openNamedNodes(session: Session): Promise<Sources['nodes']
   }
   session.reviewSettings();
   const login = readLogin(readGivenForTunnel(options), resolve);
-  const entries = (await readSettings(options)).files.flatMap(file => file.entries);
+  const entries = await readEntries(options);
   return openNodes({
     hosts,
     programs,

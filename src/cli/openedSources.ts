@@ -2,18 +2,21 @@ import { existsSync } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { SnapshotFile } from '../capabilities/capability';
+import { refuseIfReadOnly, withProtection } from '../capabilities/protection';
 import type { Source } from '../capabilities/source';
 import { getOrCreate } from '../core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
 import { isElsewhere, pipeName } from '../core/base/locations';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
+import { describeDoubt, describeUncompared } from '../report/protectionTexts';
 import { defaultEndpoint } from '../sources/etcdctl/givenCluster';
 import { readUser } from '../sources/etcdctl/givenSettings';
 import type { TemporaryFolder } from '../sources/files/temporaryFolder';
 import { openClusterSource } from '../sources/openCluster';
 import type { DigestTiming } from '../sources/openFileSource';
-import { findProtection } from '../sources/settings/protection';
+import { decideProtection } from '../sources/protection/decideProtection';
+import { membershipOf } from '../sources/protection/matchCluster';
 import type { PodApprover } from '../sources/tunnels/certificatePod';
 import type { RemoteCredentials, RemoteTools } from '../sources/tunnels/openRemote';
 import type { SudoPasswords } from '../sources/tunnels/sudoPasswords';
@@ -21,7 +24,7 @@ import { passwordFor, readGiven, readTimeouts } from './etcdctlOptions';
 import {
   flagConnection,
   namesCluster,
-  readSettings,
+  readEntries,
   type SourceOptions,
   settingsConnection,
   usesDefaultEndpoint,
@@ -29,8 +32,8 @@ import {
 import { type Terminal, UsageError } from './terminal';
 
 interface ClusterUse {
-  /** Makes the client refuse every write. */
-  readonly isReadOnly: boolean;
+  /** With `read`, the client refuses every write. Only `change` gives the connection the marks of others. */
+  readonly purpose: 'read' | 'plan' | 'change';
   /** True for the cluster that the options name. The password in the options is never sent to a different cluster. */
   readonly isMain: boolean;
 }
@@ -39,6 +42,7 @@ interface ClusterUse {
 interface Person {
   /** Called before the settings of etcdctl are used. */
   readonly reviewSettings?: () => void;
+  readonly warn?: (sentence: string) => void;
   readonly podApprover?: PodApprover;
   readonly sudo?: SudoPasswords;
 }
@@ -79,7 +83,7 @@ export class OpenedSources {
     }
     this.person.reviewSettings?.();
     const [name] = connection;
-    const use = { isReadOnly, isMain: true };
+    const use: ClusterUse = { purpose: isReadOnly ? 'read' : 'change', isMain: true };
     if (name !== undefined) {
       return this.cluster(await settingsConnection(name, this.options), use);
     }
@@ -95,7 +99,8 @@ export class OpenedSources {
     const { findLocalConnection } = await import('../sources/diagnostics');
     // A container without a shell cannot be probed, but it can dial.
     const found = await findLocalConnection(this.signal).catch(error => void throwUnless(error, 'file.unreadable'));
-    const local = found && mayUseInstead(found, username, use.isReadOnly) && { id: 'cluster', username, ...found };
+    const local = found &&
+      mayUseInstead(found, username, use.purpose === 'read') && { id: 'cluster', username, ...found };
     if (local && local.endpoints[0] === `https://${defaultEndpoint}`) {
       try {
         return await this.cluster(local, use);
@@ -125,13 +130,13 @@ export class OpenedSources {
       const options = name === clusterOfOptions ? this.options : { ...this.options, endpoints: name, discoverySrv: '' };
       this.person.reviewSettings?.();
       return this.cluster(await flagConnection(options, this.signal), {
-        isReadOnly: true,
+        purpose: 'read',
         isMain: name === clusterOfOptions,
       });
     }
     return others.length > 0 || name === pipeName || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
       ? this.files([name, ...others])
-      : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });
+      : this.cluster(await settingsConnection(name, this.options), { purpose: 'read', isMain: false });
   }
 
   async files(paths: readonly string[], digest?: DigestTiming): Promise<OpenedSource> {
@@ -198,7 +203,7 @@ export class OpenedSources {
     ).path;
   }
 
-  async cluster(named: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<OpenedSource> {
+  async cluster(named: ConnectionConfiguration, { purpose, isMain }: ClusterUse): Promise<OpenedSource> {
     const { tlsServerName: serverName } = this.options;
     const given = isMain && serverName ? { ...named, tls: { ...named.tls, serverName } } : named;
     const { name, kubectl } = given;
@@ -218,11 +223,11 @@ export class OpenedSources {
       const opened = await openClusterSource(
         configuration,
         { password, passphrase },
-        { signal: this.signal, ...readTimeouts(this.options), isReadOnly, programs },
+        { signal: this.signal, ...readTimeouts(this.options), isReadOnly: purpose === 'read', programs },
       );
       return this.own({ ...opened, configuration });
     };
-    const entries = isReadOnly ? [] : (await readSettings(this.options)).files.flatMap(file => file.entries);
+    const entries = purpose === 'change' ? await readEntries(this.options) : [];
     const first = await open(given).catch(async (error: unknown) => {
       passphrase = hasCode(error, 'tls.badPassphrase')
         ? await this.terminal.askSecret('Passphrase of the key:')
@@ -232,14 +237,22 @@ export class OpenedSources {
       }
       return open(given);
     });
-    const protection = await findProtection(given, entries, first.store);
-    if (!protection) {
-      return first;
+    const protection = await decideProtection(given, entries, membershipOf(first.store, this.signal));
+    // It gets the name of the connection that protects it, which is the one to type.
+    const marked = { ...withProtection(given, protection), name: protection.marks?.protectedBy ?? name };
+    if (protection.uncompared.length > 0) {
+      this.person.warn?.(describeUncompared(protection.uncompared));
+    }
+    if (protection.doubt) {
+      refuseIfReadOnly(marked);
+      this.person.warn?.(describeDoubt(protection.doubt));
+    }
+    if (!protection.marks?.readOnly) {
+      return { ...first, configuration: this.register(marked) };
     }
     // The client itself refuses writes only if it is opened as read-only.
     await first.close();
-    // It gets the name of the connection that protects it, which is the one to type.
-    return open({ ...given, ...protection, name: protection.protectedBy ?? name });
+    return open(marked);
   }
 
   /** Closes all sources, and deletes the files that were unpacked for them. */
@@ -251,7 +264,7 @@ export class OpenedSources {
     }
   }
 
-  private own(source: Source & { close(): unknown }): OpenedSource {
+  private own<Kind extends Source>(source: Kind & { close(): unknown }): Kind & { close(): Promise<void> } {
     const close = async () => {
       if (this.closers.delete(close)) {
         await source.close();

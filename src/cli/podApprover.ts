@@ -1,17 +1,24 @@
+import { shellWord } from '../core/base/safeText';
 import { describePod } from '../report/certificatePodQuestion';
 import type { PodApprover } from '../sources/tunnels/certificatePod';
-import { readSettings, type SourceOptions } from './sourceOptions';
+import { readEntries, type SourceOptions } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
 
 /**
  * Returns what approves a Pod for the person who runs a command: `--create-pod`, or else their answer to a question.
+ * Production also requires `--confirm`, as every other change does.
  */
 export function terminalPodApprover(options: SourceOptions, terminal: Terminal, signal: AbortSignal): PodApprover {
   return {
     image: options.podImage,
-    connections: async () => (await readSettings(options)).files.flatMap(file => file.entries),
+    readEntries: () => readEntries(options),
     warn: terminal.warn,
-    approve: async plan => {
+    approve: async ({ plan, typing }) => {
+      if (typing && !options.confirm?.includes(typing.expected)) {
+        throw new UsageError(
+          `No Pod was created to read the certificates. ${typing.reason} To create the Pod on the node ${plan.node}, add: --create-pod --confirm=${shellWord(typing.expected)}`,
+        );
+      }
       if (options.createPod) {
         return true;
       }

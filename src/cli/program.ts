@@ -110,6 +110,11 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--kube-namespace <name>', 'The namespace of those pods, if several have some.')
     .option('--create-pod', 'Reads the certificates of a kubeadm node through a short-lived Pod, without a question.')
     .option('--pod-image <image>', 'The image of that Pod. It must have sleep and cat.')
+    .option(
+      '--confirm <text>',
+      'For production and for many keys: the text that a run without it asks for. Give it twice if a Pod and a change ask for different texts.',
+      collect,
+    )
     .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
     .option(
       '--snapshot <file>',

@@ -14,9 +14,9 @@ import type { Source } from '../capabilities/source';
 import { presentItems } from '../core/base/collections';
 import { shellWord } from '../core/base/safeText';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { matchCluster } from '../sources/protection/matchCluster';
 import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
-import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';
 import { findAuditLog } from './diagnostics';
 import { type OpenedSource, OpenedSources } from './openedSources';
@@ -96,7 +96,7 @@ async function createHost(
     }
     const isMain = isFromFlags ? own.includes(configuration) : names.length === 1;
     // The client is not read-only, because changes cannot be planned with such a client. No tool applies a plan.
-    const source = await sources.cluster(configuration, { isReadOnly: false, isMain });
+    const source = await sources.cluster(configuration, { purpose: 'plan', isMain });
     // If the cluster is restored or replaced, the next call connects again.
     source.store?.history.onDidEnd(() => forget(configuration, source));
     return source;
@@ -163,7 +163,7 @@ async function isFlagClusterAllowed(
   const named = files.flatMap(({ entries, agentAccess }) => entries.filter(each => namedAccess(each, agentAccess)));
   return (
     files.every(({ agentAccess }) => agentsMayUse({ ...cluster, id: '', name: '' }, agentAccess)) ||
-    (await connectionsOfCluster(cluster, named)).length > 0
+    (await matchCluster(cluster, named)).same.length > 0
   );
 }
 

@@ -83,6 +83,7 @@ export class Session {
     const { options, terminal, signal } = this;
     this.opened ??= new OpenedSources(options, terminal, signal, {
       reviewSettings: () => this.reviewSettings(),
+      warn: terminal.warn,
       podApprover: terminalPodApprover(options, terminal, signal),
       sudo: this.programs.sudo,
     });

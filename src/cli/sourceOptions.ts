@@ -30,6 +30,8 @@ export interface SourceOptions extends Flags {
   readonly kubeNamespace?: string;
   readonly createPod?: boolean;
   readonly podImage?: string;
+  /** The texts that confirm a change and a Pod. */
+  readonly confirm?: readonly string[];
   /** True if the current context of kubectl is the default source, instead of the variables of etcdctl. */
   readonly usesKubectl?: boolean;
   readonly metricsEndpoints?: string;
@@ -45,6 +47,11 @@ export interface SourceOptions extends Flags {
 
 export async function readSettings({ settings }: SourceOptions): Promise<UserSettings> {
   return readUserSettings(settings || undefined);
+}
+
+/** Returns the connections of all settings files, also the invalid ones. Their marks protect their clusters. */
+export async function readEntries(options: SourceOptions): Promise<readonly ConnectionConfiguration[]> {
+  return (await readSettings(options)).files.flatMap(file => file.entries);
 }
 
 /** Returns true if an option names a cluster that is not in the settings. */

@@ -58,6 +58,8 @@ export interface ConnectionConfiguration {
    * of the settings.
    */
   readonly protectedBy?: string;
+  /** Set if it is unknown whether the marks of other connections apply. It is no field of the settings. */
+  readonly protectionDoubt?: ProtectionDoubt | undefined;
   /** A short text next to the name, such as "staging". */
   readonly label?: string;
   readonly color?: ConnectionColor;
@@ -81,6 +83,23 @@ export interface ConnectionConfiguration {
   readonly backupMaxAge?: string;
   /** Connects as soon as the view is visible. */
   readonly connectOnStart?: boolean;
+}
+
+/** The marked connections that can lead to a cluster which could not be identified, by their names. */
+export interface ProtectionDoubt {
+  readonly readOnly: readonly string[];
+  readonly production: readonly string[];
+  /** The name of the cluster whose lookup got no answer. Without one, the member list is missing. */
+  readonly unresolvedHost?: string | undefined;
+}
+
+/** The fields of a connection that decide which cluster it reaches. */
+export type ConnectionAddress = Pick<ConnectionConfiguration, 'endpoints' | 'ssh' | 'kubectl'>;
+
+/** Returns a text that is equal for two connections if they dial the same places. It is not meant to be shown. */
+export function describeAddress({ endpoints, ssh, kubectl }: ConnectionAddress): string {
+  const pods = kubectl && [kubectl.context, kubectl.namespace, kubectl.selector];
+  return JSON.stringify([endpoints.toSorted(), sshHosts({ ssh }).toSorted(), pods]);
 }
 
 /** A key of a connection. */

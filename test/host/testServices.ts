@@ -36,6 +36,7 @@ export function servicesOver(
     check: async () => undefined,
     reader: async () => reader,
     allowChanges: async () => false,
+    entries: [],
     requireChangeable: () => Promise.reject(new Error('These services only read.')),
     connect: async () => undefined,
     disconnect: async () => undefined,

@@ -26,6 +26,7 @@ import {
   refusedChange,
 } from '../clusterChange';
 import type { ClusterSource } from '../source';
+import { nameToType } from '../typedConfirmation';
 import { namesText, rangeText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';
 
 interface AccessPlan {
@@ -70,8 +71,8 @@ function accessChange<Input>(
           .map(({ kind, ...step }) => ({ action: kind, ...step, password: undefined })),
         ...questionOf(configuration, { question, lines, confirmLabel: texts.title, extent: {} }),
         ...(isDrastic && {
-          mustType: configuration.name,
-          typingPrompt: l10n.t('This can lock out clients. Type the name of the connection to confirm.'),
+          mustType: nameToType(configuration),
+          typingPrompt: l10n.t('This can lock out clients. Type {0} to confirm.', nameToType(configuration)),
         }),
         apply: async ({ signal, writer }) => {
           const password = passwordOf === undefined ? '' : await context.askNewPassword?.(passwordOf);

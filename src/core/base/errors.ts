@@ -42,6 +42,7 @@ export type ErrorCode =
   | 'auth.notEnabled'
   | 'auth.permissionDenied'
   | 'store.readOnly'
+  | 'store.protectionUnknown'
   | 'store.notLive'
   // Responses of the store
   | 'key.notFound'

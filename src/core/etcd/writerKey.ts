@@ -1,5 +1,5 @@
 /**
  * The only way from an `EtcdReader` to the store that changes its cluster: `reader[writerKey]`.
- * `test/unit/structure/imports.test.ts` lists the files that may import it.
+ * Outside of this module, only `sources/protection/admitChange.ts` imports it, which a test checks.
  */
 export const writerKey = Symbol('writer');

@@ -13,7 +13,8 @@ import { withSurvivingFiles } from '../files/openSurvivingFiles';
 import { temporaryFolder } from '../files/temporaryFolder';
 import { openClusterSource } from '../openCluster';
 import { openFileSource } from '../openFileSource';
-import { findProtection } from '../settings/protection';
+import { repairConnectionId } from '../protection/admitChange';
+import { decideProtection } from '../protection/decideProtection';
 import { fetchLog } from '../tunnels/fetchLog';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';
 import { askPort, askSsh } from './askMachine';
@@ -24,7 +25,7 @@ export interface NodeSources {
   readonly hosts: readonly string[];
   readonly login?: Login | undefined;
   readonly programs?: ProgramTools;
-  /** Returns the user's connections, whose marks protect their clusters. */
+  /** Returns all connections of the settings, also the invalid ones. Their marks protect their clusters. */
   connections(): readonly ConnectionConfiguration[];
 }
 
@@ -83,8 +84,7 @@ export async function openNodes({
       const [{ host, endpoint, client }] = nodes;
       const alike = nodes.filter(node => node.endpoint === endpoint);
       const configuration: ConnectionConfiguration = {
-        // No connection can have this id, so a change of this cluster is never sent through one.
-        id: ':repair',
+        id: repairConnectionId,
         name: host,
         endpoints: [endpoint],
         ssh: isOnNode ? undefined : toSshField(alike.map(node => node.host)),
@@ -95,8 +95,15 @@ export async function openNodes({
       clusters.push(cluster);
       return cluster;
     },
-    findProtection: (host, endpoints) =>
-      findProtection({ id: 'repair', name: host, endpoints, ssh: sshHost(host) }, connections()),
+    decideProtection: (endpoints, members) => {
+      const given = { id: repairConnectionId, name: hosts[0] ?? ownName, endpoints, ssh: toSshField(hosts) };
+      const listed = members.map(({ name, clientUrl, peerUrl }) => ({
+        name,
+        clientUrls: clientUrl ? [clientUrl] : [],
+        peerUrls: [peerUrl],
+      }));
+      return decideProtection(given, connections(), { listMembers: async () => listed });
+    },
     close: async () => {
       await Promise.all(clusters.map(cluster => cluster.close()));
       await folder.remove();

@@ -2,12 +2,19 @@
 
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import * as l10n from '@vscode/l10n';
+import { refuseIfReadOnly, withProtection } from '../../capabilities/protection';
+import { textToType } from '../../capabilities/typedConfirmation';
+import { presentItems } from '../../core/base/collections';
 import { type EtcdscopeError, hasCode, throwIfAborted, throwUnless } from '../../core/base/errors';
 import { type JsonValue, listAt } from '../../core/kubernetes/json';
 import { leftoverPodSentence, type PodPlan } from '../../report/certificatePodQuestion';
 import type { ConnectionConfiguration, EtcdPods } from '../../report/connectionConfiguration';
 import type { PodReason } from '../../report/errors/texts/certificatePodTexts';
-import { connectionsOfCluster } from '../settings/protection';
+import { describeDoubt } from '../../report/protectionTexts';
+import { admitChange } from '../protection/admitChange';
+import { decideProtection } from '../protection/decideProtection';
+import type { Membership } from '../protection/matchCluster';
 import { chooseNode, containerName, type FileField, fileFields, mountPath, podManifest } from './certificatePodPlan';
 import { advertisedUrlOf, getObjects, invocation, listPods } from './kubectl';
 import { checkedName, type ProgramTools, programError, readJson, readOutput, textOrEmpty } from './tunnelPrograms';
@@ -16,11 +23,18 @@ import { checkedName, type ProgramTools, programError, readJson, readOutput, tex
 export interface PodApprover {
   /** Replaces the image of the connection. */
   readonly image?: string | undefined;
-  /** Returns all entries of the settings, also the invalid ones. A read-only entry protects its cluster. */
-  connections(): Promise<readonly ConnectionConfiguration[]>;
-  /** @param isRenewal True if the cluster has rejected the stored certificates. */
-  approve(plan: PodPlan, isRenewal: boolean): Promise<boolean>;
+  /** Returns all connections of the settings, also the invalid ones. Their marks protect their clusters. */
+  readEntries(): Promise<readonly ConnectionConfiguration[]>;
+  approve(question: PodQuestion): Promise<boolean>;
   warn(sentence: string): void;
+}
+
+export interface PodQuestion {
+  readonly plan: PodPlan;
+  /** True if the cluster has rejected the stored certificates. */
+  readonly isRenewal: boolean;
+  /** Set for production: the text that the person must type, and why. */
+  readonly typing?: { readonly expected: string; readonly reason: string } | undefined;
 }
 
 const defaultImage = 'busybox:1.37.0';
@@ -53,7 +67,8 @@ const execFailures = [
 /**
  * Creates a Pod if a person approves it, reads the CA certificate, the client certificate and its key, and deletes it.
  * @returns undefined if the person declines.
- * @throws {EtcdscopeError} `connection.tunnelRefused` with a {@link PodReason}, and the errors of kubectl; `cancelled`.
+ * @throws {EtcdscopeError} `connection.tunnelRefused` with a {@link PodReason}, and the errors of kubectl and of
+ * `admitChange`; `cancelled`.
  */
 export async function readThroughPod(
   configuration: ConnectionConfiguration & { readonly kubectl: EtcdPods },
@@ -68,17 +83,19 @@ export async function readThroughPod(
   }
   const image = checkedName('kubectl', approver.image ?? kubectl.podImage ?? defaultImage, imageGrammar);
   const members = await listPods(kubectl, tools, signal);
-  await refuseIfReadOnly(configuration, members, approver);
   const place = chooseNode(members, tls);
   if (!place) {
     throw podError(context, 'podUnknownFiles', namespace);
   }
   const plan: PodPlan = { context, namespace, image, ...place };
-  if (!(await approver.approve(plan, isRenewal))) {
+  const membership = membershipOfPods(configuration, members);
+  const isApproved = await askAndAdmit(configuration, membership, approver, { plan, isRenewal }).catch(error => {
+    const name = error.facts?.protectedBy ?? configuration.name;
+    throw hasCode(error, 'store.readOnly') ? podError(context, 'podReadOnly', name) : error;
+  });
+  if (!isApproved) {
     return undefined;
   }
-  // The settings can change while the question is open.
-  await refuseIfReadOnly(configuration, members, approver);
   throwIfAborted(signal);
   const pod = new CertificatePod(plan, tools);
   try {
@@ -96,23 +113,37 @@ export async function readThroughPod(
   }
 }
 
-/** Throws if the connection is read-only, or a different one to its cluster is. */
-async function refuseIfReadOnly(
-  configuration: ConnectionConfiguration & { readonly kubectl: EtcdPods },
-  members: readonly JsonValue[],
+/** Asks the person, and passes the gate of all changes. Returns false if the person declines. */
+async function askAndAdmit(
+  given: ConnectionConfiguration,
+  membership: Membership,
   approver: PodApprover,
-): Promise<void> {
-  const readOnly = (await approver.connections()).filter(each => each.readOnly);
-  // etcd cannot list its members yet, but their Pods show the addresses that other connections have.
-  const addresses = { endpoints: [...configuration.endpoints, ...members.flatMap(pod => advertisedUrlOf(pod) ?? [])] };
-  const protecting = [
-    configuration,
-    ...(await connectionsOfCluster(configuration, readOnly)),
-    ...(await connectionsOfCluster(addresses, readOnly)),
-  ].find(each => each.readOnly);
-  if (protecting) {
-    throw podError(configuration.kubectl.context, 'podReadOnly', protecting.protectedBy ?? protecting.name);
+  question: PodQuestion,
+): Promise<boolean> {
+  const configuration = withProtection(given, await decideProtection(given, await approver.readEntries(), membership));
+  refuseIfReadOnly(configuration);
+  // The options of a command give a cluster no name, so the name is that of the connection with the mark.
+  const target = { ...configuration, name: configuration.protectedBy ?? configuration.name };
+  const expected = textToType(target);
+  const { protectionDoubt: doubt } = configuration;
+  const reason = doubt ? describeDoubt(doubt) : l10n.t('This cluster is marked as production.');
+  const typing = expected === undefined ? undefined : { expected, reason };
+  if (!(await approver.approve({ ...question, typing }))) {
+    return false;
   }
+  const request = { readEntries: () => approver.readEntries(), isConfirmedForProduction: typing !== undefined };
+  await admitChange(given, membership, request);
+  return true;
+}
+
+/** etcd cannot list its members without the certificates, but their Pods show the addresses that they advertise. */
+function membershipOfPods({ endpoints }: ConnectionConfiguration, pods: readonly JsonValue[]): Membership {
+  const members = pods.map(pod => ({
+    name: textOrEmpty(pod, 'spec', 'nodeName'),
+    clientUrls: presentItems([advertisedUrlOf(pod)]),
+    peerUrls: [],
+  }));
+  return { listMembers: async () => [...members, { name: '', clientUrls: endpoints, peerUrls: [] }] };
 }
 
 function podError(context: string, reason: PodReason, subject: string): EtcdscopeError {

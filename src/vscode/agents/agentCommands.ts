@@ -14,7 +14,6 @@ import { readKey } from '../../core/keyspace/keyReads';
 import { settings } from '../../manifest/ids';
 import { type ConnectionConfiguration, sshHosts, wayText } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
-import { parseConnections } from '../../sources/settings/parseConnections';
 import { findAuditLog } from '../shared/connections/auditLogSettings';
 import { connectedSource } from '../shared/connections/connectedSource';
 import {
@@ -60,10 +59,7 @@ function hostOf(services: AgentServices): AgentHost {
       const section = vscode.workspace.getConfiguration(settings.section);
       const all = connections.all.map(each => each.configuration);
       const agentAccess = section.get(settings.agentConnections);
-      const entries = [
-        ...all.filter(({ file }) => !file),
-        ...parseConnections(section.get(settings.connections)).ignored,
-      ];
+      const { entries } = connections;
       return { connections: all.filter(isForAgents), agentAccess, files: [{ entries, agentAccess }] };
     },
     open: async configuration => ({

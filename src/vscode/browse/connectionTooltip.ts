@@ -5,6 +5,7 @@ import { wayText } from '../../report/connectionConfiguration';
 import { errorSentence, errorSummary, failureSentence } from '../../report/errors/errorSentences';
 import { kineSentence } from '../../report/kineSentence';
 import { numberText, shortened } from '../../report/messageText';
+import { describeDoubt } from '../../report/protectionTexts';
 import { type Connection, type Connections, isKine } from '../shared/connections/connection';
 import { appendPlainText } from '../shared/dialogs/inertText';
 import { stateText } from './connectionItem';
@@ -41,6 +42,7 @@ export function connectionTooltip(
     configuration.username ? l10n.t('User: {0}', configuration.username) : undefined,
     configuration.production && l10n.t('Production: deletions, restores and maintenance require typed confirmation.'),
     configuration.readOnly && l10n.t('Read-only: every write is refused.'),
+    configuration.protectionDoubt && describeDoubt(configuration.protectionDoubt),
     configuration.protectedBy
       ? l10n.t(
           "This protection comes from the connection '{0}', which leads to the same cluster.",

@@ -3,7 +3,7 @@ import { type ConnectionConfiguration, sshHosts } from '../../report/connectionC
 import { usesTls } from '../../sources/settings/endpointInput';
 
 /** A connection before it is saved in the settings. */
-export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file' | 'protectedBy'>;
+export type ConnectionDraft = Omit<ConnectionConfiguration, 'id' | 'file' | 'protectedBy' | 'protectionDoubt'>;
 
 export type TlsDraft = NonNullable<ConnectionDraft['tls']>;
 

@@ -71,7 +71,7 @@ async function planRepair(services: Services, request: Request): Promise<ChangeP
   const nodes = await openNodes({
     hosts,
     programs: programTools(log),
-    connections: () => connections.all.map(({ configuration }) => configuration),
+    connections: () => connections.entries,
   });
   try {
     const progress = { title: l10n.t("Diagnosing '{0}'", shortened(name)) };

@@ -4,6 +4,7 @@ import { errorAbout } from '../../capabilities/errorAbout';
 import { kubernetesLine } from '../../capabilities/keys/shared/changeLines';
 import type { ChangedCopies } from '../../capabilities/keys/shared/keyMoves';
 import { keyMove } from '../../capabilities/keys/shared/keyMoves';
+import { mayBeProduction } from '../../capabilities/protection';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
@@ -77,7 +78,7 @@ async function move(
       void showInformationMessage(problem.message);
       return;
     }
-    const isProduction = services.connections.find(connectionId)?.configuration.production === true;
+    const isProduction = mayBeProduction(services.connections.find(connectionId)?.configuration ?? {});
     // A single key can be renamed without a question, because it can be undone. Dragging can happen by accident.
     const mustAsk = isPrefix || isProduction || given !== undefined;
     const options = { mustAsk, preserveFocus: row === undefined };

@@ -12,6 +12,7 @@ import {
 } from '../../capabilities/keys';
 import type { ChangedCluster } from '../../capabilities/keys/shared/changedCluster';
 import { maxValueFileBytes } from '../../capabilities/keys/shared/changedCluster';
+import { mayBeProduction } from '../../capabilities/protection';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
@@ -146,7 +147,7 @@ async function loadText(services: Services, cluster: ChangedCluster, shown: KeyV
   const id = uriFromKey({ connectionId, key }).toString();
   const save = async () => {
     // If the connection has become production during the question, the file system asks for its name.
-    if (cluster.configuration.production) {
+    if (mayBeProduction(cluster.configuration)) {
       confirmedFiles.add(id);
     }
     try {

@@ -47,6 +47,8 @@ export class FakeConnections implements Connections {
     return false;
   }
 
+  readonly entries = [];
+
   requireChangeable(): never {
     throw new EtcdscopeError('store.readOnly');
   }

@@ -123,13 +123,8 @@ const loadedOnFirstUse = {
   ],
 };
 
-/** The only files outside `core/etcd` that get the writer of a source. All others get it from an `ApplyContext`. */
-const importersOfWriterKey = [
-  'src/cli/applyInTerminal.ts',
-  'src/vscode/shared/writes/confirmChange.ts',
-  // Saving a document is the one write that is not a change.
-  'src/vscode/values/fileSystem/fileWriter.ts',
-];
+/** The one gate of all changes. It is the only file outside `core/etcd` that gets the writer of a source. */
+const importersOfWriterKey = ['src/sources/protection/admitChange.ts'];
 
 /**
  * The names with which code opens a store that can write, declares one, or runs a change without its question. After a
@@ -275,7 +270,7 @@ describe('the imports', () => {
     assert.deepEqual(findCircles(edges), []);
   });
 
-  it('give the writer of a source only to the files that ask the question of a change, and to saving', () => {
+  it('give the writer of a source only to the gate that decides its protection', () => {
     const importers = imports.filter(
       ({ from, to }) => to === 'src/core/etcd/writerKey' && !isIn(from, 'src/core/etcd'),
     );

@@ -1,16 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../../core/base/collections';
 import type { ShapeType } from '../../../core/base/shape';
 import { listIncomparable } from '../../../core/diagnosis/clusterPicture';
 import { isAboutSpeed } from '../../../core/diagnosis/finding';
 import { planCourse, predictEffect } from '../../../core/repair/planRepair';
 import { type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
 import { continueRun, type RepairRun, selectSteps } from '../../../core/repair/runRepair';
+import { describeDoubt } from '../../../report/protectionTexts';
 import type { ReportView } from '../../../report/reportView';
 import { type Capability, field, inputOf } from '../../capability';
 import type { ApplyContext } from '../../clusterChange';
 import { type ChangeButton, isPlanTooOld, type LongChange, type LongOutcome, tooOldOutcome } from '../../longChange';
 import type { NodeAccess } from '../../nodeAccess';
+import type { Protection } from '../../protection';
 import { abandonRepair, describeAbandoning, planAbandoning } from './abandonChange';
 import { carryOutRepair, isSettled, type RepairProposal, type RunListener, runSteps } from './carryOutRepair';
 import { listSurprises, losesWrites, type PreparedAction, prepareAction } from './prepareAction';
@@ -237,17 +240,24 @@ interface Offer extends PlanText, Pick<RepairChange, 'confirmLabel' | 'effects'>
 }
 
 async function offer({ access }: NodeSession, survey: Survey, offered: Offer): Promise<RepairChange | RepairRefusal> {
-  const { question, sections, summary, confirmLabel, textForLoss, runs, effects = [] } = offered;
-  const marks = await findMarks(access, survey);
+  const { question, confirmLabel, textForLoss, runs, effects = [] } = offered;
+  const { marks, doubt } = await findProtection(access, survey);
   if (marks?.readOnly) {
     return refuse('readOnly', marks.protectedBy ?? '');
   }
   const plannedAt = Date.now();
-  const mustType = [marks?.production && marks.protectedBy, textForLoss].filter(Boolean).join('/') || undefined;
+  // A broken cluster often cannot list its members, so a person may continue even if it can be read-only.
+  const doubted = doubt && [...new Set([...doubt.readOnly, ...doubt.production])].join(',');
+  const mustType = [marks?.protectedBy, doubted, textForLoss].filter(Boolean).join('/') || undefined;
+  const warning = doubt && describeDoubt(doubt);
+  const summary = presentItems([warning, ...offered.summary]);
+  const sections = warning
+    ? [{ title: l10n.t('Protection'), items: [[warning]] }, ...offered.sections]
+    : offered.sections;
   const report: ReportView = {
     title,
     facts: [access.hosts.join(', ')],
-    verdict: { level: textForLoss ? 'warning' : 'information', sentence: question, detail: '' },
+    verdict: { level: textForLoss || doubt ? 'warning' : 'information', sentence: question, detail: '' },
     sections,
     actions: [],
   };
@@ -266,7 +276,8 @@ async function offer({ access }: NodeSession, survey: Survey, offered: Offer): P
       if (isPlanTooOld(plannedAt)) {
         return tooOldOutcome();
       }
-      if (!isDeepStrictEqual(await findMarks(access, survey), marks)) {
+      const current = await findProtection(access, survey);
+      if (!isDeepStrictEqual([current.marks, current.doubt], [marks, doubt])) {
         return { level: 'bad', sentence: l10n.t('Nothing was changed: the marks of the connection have changed.') };
       }
       let shown = '';
@@ -284,14 +295,14 @@ async function offer({ access }: NodeSession, survey: Survey, offered: Offer): P
 }
 
 /** Returns the strictest marks of the connections that lead to any member. */
-async function findMarks(access: NodeAccess, { diagnosis, machines }: Survey) {
+function findProtection(access: NodeAccess, { diagnosis, machines }: Survey): Promise<Protection> {
+  const members = diagnosis.cluster.main?.members ?? [];
   const endpoints = [
-    ...(diagnosis.cluster.main?.members.flatMap(({ clientUrl }) => clientUrl || []) ?? []),
+    ...members.flatMap(({ clientUrl }) => clientUrl || []),
     ...machines.flatMap(({ profile }) => [
       profile.endpoint,
       ...(profile.flags.get('advertise-client-urls')?.split(',') ?? []),
     ]),
   ];
-  const all = await Promise.all(access.hosts.map(host => access.findProtection(host, endpoints)));
-  return all.find(each => each?.readOnly) ?? all.find(Boolean);
+  return access.decideProtection(endpoints, members);
 }

@@ -14,13 +14,17 @@ import { type ConnectionConfiguration, placeOf } from '../../../report/connectio
 import { namesOf, quoted } from '../../../report/keyInput';
 import { bytesText, nameText, numberText, shortened } from '../../../report/messageText';
 import type { QuestionParts } from '../../clusterChange';
+import { mayBeProduction } from '../../protection';
 
 /** Returns the line of a question that names the cluster. */
 export function connectionLine(configuration: ConnectionConfiguration): string {
   const { name, endpoints, production } = configuration;
   const where =
     name === endpoints.join() ? shortened(name) : `${shortened(name)} (${shortened(placeOf(configuration))})`;
-  return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
+  if (production) {
+    return l10n.t('PRODUCTION: {0}', where);
+  }
+  return mayBeProduction(configuration) ? l10n.t('POSSIBLY PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 
 /** These rarely own anything. */

@@ -152,6 +152,7 @@ export interface FactsByCode {
   'auth.tokenExpired': 'revision';
   'auth.permissionDenied': 'readable' | 'role' | 'username' | 'writable';
   'store.readOnly': 'protectedBy';
+  'store.protectionUnknown': 'host' | 'protectedBy';
   'key.notFound': 'gaps' | 'isPrefix' | 'isSimilar' | 'isUncertain' | 'lastRevision' | 'meant' | 'omitted';
   'key.conflict': 'actual' | 'attempts' | 'changed' | 'expected';
   'key.tooLong': 'bytes' | 'maxBytes';

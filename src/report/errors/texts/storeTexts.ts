@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
 import { numberText, withSuggestion } from '../../messageText';
 import { nameCommand } from '../../nameCommand';
+import { describeDoubt } from '../../protectionTexts';
 import { type ErrorTexts, ending, reportedReason, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
@@ -34,6 +35,20 @@ export function storeTexts(): ErrorTexts<
         return l10n.t(
           'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
           { cluster },
+        );
+      },
+    },
+    'store.protectionUnknown': {
+      summary: l10n.t('cluster not identified'),
+      sentence: ({ cluster, fact }) => {
+        const names = [fact('protectedBy') ?? ''];
+        const isReadOnly = fact('reason') === 'readOnly';
+        return sentences(
+          l10n.t('Nothing was changed on {cluster}.', { cluster }),
+          describeDoubt({ readOnly: isReadOnly ? names : [], production: names, unresolvedHost: fact('host') }),
+          isReadOnly
+            ? l10n.t('Try again later, or with a user who may list the members.')
+            : l10n.t('Try again, and confirm the change as you would on production.'),
         );
       },
     },

@@ -46,6 +46,8 @@ export interface Connections {
   /** In the order of the settings, followed by the snapshots in the order in which they were opened. */
   readonly all: readonly Connection[];
   find(id: string): Connection | undefined;
+  /** The clusters as the settings have them, also the invalid entries. Their marks protect their clusters. */
+  readonly entries: readonly ConnectionConfiguration[];
 
   /**
    * Fires when a connection is added or removed, or when something other than its state changes: its configuration, the
@@ -59,7 +61,8 @@ export interface Connections {
   reader(id: string): Promise<KeyspaceReader>;
   /**
    * Connects, and checks that the cluster may be changed. Throws `store.readOnly` if the connection is marked as
-   * read-only or cannot write. With `isAskedLater`, the caller must call {@link allowChanges} before it writes.
+   * read-only or cannot write, and `store.protectionUnknown` if it can be read-only. With `isAskedLater`, the caller
+   * must call {@link allowChanges} before it writes.
    */
   requireChangeable(id: string, options?: { readonly isAskedLater: boolean }): Promise<void>;
   /**

@@ -1,9 +1,10 @@
+import { type Protection, refuseIfReadOnly, withProtection } from '../../../capabilities/protection';
 import { type Disposable, Emitter, toDisposable } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
 import type { OpenConnection } from '../../../sources/openedConnection';
-import type { findProtection, Protection } from '../../../sources/settings/protection';
 import type { Connection, ConnectionIntent, Connections, ConnectOptions } from './connection';
 import { ConnectionSession, type SessionListener } from './connectionSession';
 import { Poller } from './poller';
@@ -19,16 +20,14 @@ export class ConnectionManager implements Connections, Disposable {
   private readonly listChanges = new Emitter<void>();
   private readonly stateChanges = new Emitter<Connection>();
   private readonly conditionChanges = new Emitter<Connection>();
-  private readonly checks = new ConnectionChecks(
-    (id, signal) => this.sessions.get(id)?.check(signal) ?? Promise.resolve(true),
-  );
+  private readonly checks = new ConnectionChecks((id, signal) => this.checkSession(id, signal));
   private readonly replacements = new Emitter<EtcdscopeError>();
   private sessions: ReadonlyMap<string, ConnectionSession> = new Map();
-  private entries: readonly ConnectionConfiguration[] = [];
+  private configured: readonly ConnectionConfiguration[] = [];
   private ignored: readonly ConnectionConfiguration[] = [];
-  /** By the id of a connection: the marks that it has from others, and the latest search for them. */
-  private readonly protections = new Map<string, Protection | undefined>();
-  private readonly searches = new Map<string, Promise<void>>();
+  /** By the id of a connection: the marks that it has from others, and the latest decision about them. */
+  private readonly protections = new Map<string, Protection>();
+  private readonly decisions = new Map<string, Promise<Protection>>();
 
   readonly onDidChangeList = this.listChanges.event;
   readonly onDidChangeState = this.stateChanges.event;
@@ -47,11 +46,19 @@ export class ConnectionManager implements Connections, Disposable {
       reader: KeyspaceReader,
       saveLines?: readonly string[],
     ) => Promise<boolean>,
-    private readonly protectionOf?: typeof findProtection,
+    private readonly decideProtection?: (
+      entry: ConnectionConfiguration,
+      entries: readonly ConnectionConfiguration[],
+      store: EtcdReader,
+    ) => Promise<Protection>,
   ) {}
 
   get all(): readonly Connection[] {
     return [...this.sessions.values()];
+  }
+
+  get entries(): readonly ConnectionConfiguration[] {
+    return [...this.configured, ...this.ignored].filter(({ file }) => !file);
   }
 
   find(id: string): Connection | undefined {
@@ -67,41 +74,62 @@ export class ConnectionManager implements Connections, Disposable {
     entries: readonly ConnectionConfiguration[],
     ignored: readonly ConnectionConfiguration[] = [],
   ): void {
-    this.entries = entries;
+    this.configured = entries;
     this.ignored = ignored;
-    for (const id of this.searches.keys()) {
+    for (const id of this.decisions.keys()) {
       if (this.sessions.get(id)?.state.kind !== 'connected') {
         this.protections.delete(id);
-        this.searches.delete(id);
+        this.decisions.delete(id);
       }
     }
     this.applyEntries();
     for (const session of this.sessions.values()) {
-      this.protect(session);
+      this.protectInBackground(session);
     }
   }
 
-  /** Gives a connected cluster the marks of its other connections. Only the cluster knows its members. */
-  private protect({ configuration: { id }, source }: ConnectionSession): void {
-    const entry = this.entries.find(each => each.id === id);
-    const others = [...this.entries, ...this.ignored].filter(({ file }) => !file);
-    const search: Promise<void> | undefined =
-      entry &&
-      source?.store &&
-      this.protectionOf?.(entry, others, source.store).then(protection => {
-        if (this.searches.get(id) === search) {
-          this.protections.set(id, protection);
-          this.applyEntries();
-        }
-      });
-    if (search !== undefined) {
-      this.searches.set(id, search);
-      search.catch(error => this.log.error(`Comparing ${id} with other connections`, error));
+  /**
+   * Gives a connected cluster the marks of its other connections, for what the window shows and asks. Only the cluster
+   * knows its members. Whether a change is allowed is decided again when it gets the writer.
+   */
+  private async protect(session: ConnectionSession): Promise<void> {
+    const { id } = session.configuration;
+    const entry = this.configured.find(each => each.id === id);
+    const store = session.source?.store;
+    if (!entry || !store || !this.decideProtection) {
+      return;
     }
+    const decision = this.decideProtection(entry, this.entries, store);
+    this.decisions.set(id, decision);
+    const protection = await decision;
+    // A store that was closed in the meantime has failed for that reason alone.
+    if (this.decisions.get(id) !== decision || session.source?.store !== store) {
+      return;
+    }
+    if (protection.uncompared.length > 0) {
+      this.log.info(`Connection ${id} was compared by name only with ${protection.uncompared.join(', ')}`);
+    }
+    this.protections.set(id, protection);
+    this.applyEntries();
+  }
+
+  private protectInBackground(session: ConnectionSession): void {
+    this.protect(session).catch(error =>
+      this.log.error(`Comparing ${session.configuration.id} with other connections`, error),
+    );
+  }
+
+  private async checkSession(id: string, signal: AbortSignal): Promise<boolean> {
+    const session = this.sessions.get(id);
+    const isSettled = (await session?.check(signal)) ?? true;
+    if (session?.configuration.protectionDoubt && isSettled) {
+      this.protectInBackground(session);
+    }
+    return isSettled;
   }
 
   private applyEntries(): void {
-    const configurations = this.entries.map(entry => ({ ...entry, ...this.protections.get(entry.id) }));
+    const configurations = this.configured.map(entry => withProtection(entry, this.protections.get(entry.id)));
     const before = this.sessions;
     const after = new Map<string, ConnectionSession>();
     const reconnecting: ConnectionSession[] = [];
@@ -142,10 +170,11 @@ export class ConnectionManager implements Connections, Disposable {
   }
 
   async requireChangeable(id: string, { isAskedLater = false } = {}): Promise<void> {
-    this.requireWritable(id);
+    // An earlier doubt is no reason to refuse, because the cluster is asked again.
+    refuseIfReadOnly({ ...this.session(id).configuration, protectionDoubt: undefined });
     await this.session(id).connect();
-    await this.searches.get(id);
-    this.requireWritable(id);
+    await this.protect(this.session(id));
+    refuseIfReadOnly(this.session(id).configuration);
     const { store, reader } = await this.session(id).connect();
     if (store === undefined || store.isKine) {
       throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
@@ -197,7 +226,7 @@ export class ConnectionManager implements Connections, Disposable {
       session.dispose();
     }
     this.sessions = new Map();
-    this.searches.clear();
+    this.decisions.clear();
   }
 
   private createSession(configuration: ConnectionConfiguration): ConnectionSession {
@@ -207,7 +236,7 @@ export class ConnectionManager implements Connections, Disposable {
         this.stateChanges.fire(session);
         if (session.state.kind === 'connected') {
           this.checks.checkNow(configuration.id);
-          this.protect(session);
+          this.protectInBackground(session);
         }
       },
       didChangeCondition: session => {
@@ -221,17 +250,6 @@ export class ConnectionManager implements Connections, Disposable {
       },
     };
     return new ConnectionSession(configuration, this.open, listener, this.intentOf(configuration.id));
-  }
-
-  private requireWritable(id: string): void {
-    const { readOnly, file, protectedBy } = this.session(id).configuration;
-    if (readOnly) {
-      throw new EtcdscopeError('store.readOnly', {
-        connectionId: id,
-        ...(protectedBy && { protectedBy }),
-        ...(file && { reason: 'snapshot' }),
-      });
-    }
   }
 
   private session(id: string): ConnectionSession {

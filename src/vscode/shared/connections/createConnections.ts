@@ -39,7 +39,10 @@ export function createConnections(log: Log, context: vscode.ExtensionContext): C
       log,
       storedIntents(workspaceState),
       async (...args) => (await import('./firstChange')).allowFirstChange(connectionSettings, ...args),
-      async (...args) => (await import('../afterActivation')).findProtection(...args),
+      async (entry, others, store) => {
+        const { decideProtection, membershipOf } = await import('../afterActivation');
+        return decideProtection(entry, others, membershipOf(store));
+      },
     ),
   );
   disposables.add(

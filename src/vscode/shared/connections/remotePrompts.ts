@@ -2,18 +2,18 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { EtcdscopeError } from '../../../core/base/errors';
-import { describePod, type PodPlan } from '../../../report/certificatePodQuestion';
+import { describePod } from '../../../report/certificatePodQuestion';
 import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 import { sentences } from '../../../report/errors/texts/errorText';
 import { sudoReason } from '../../../report/errors/texts/tunnelTexts';
 import { shortened } from '../../../report/messageText';
 import type { SshQuestion } from '../../../sources/tunnels/askpass';
-import type { PodApprover } from '../../../sources/tunnels/certificatePod';
+import type { PodApprover, PodQuestion } from '../../../sources/tunnels/certificatePod';
 import { copyCommand } from '../../../sources/tunnels/nodeFinder';
 import type { RemoteTools } from '../../../sources/tunnels/openRemote';
 import type { SudoQuestion } from '../../../sources/tunnels/sudoPasswords';
 import type { ProgramTools } from '../../../sources/tunnels/tunnelPrograms';
-import { confirmDanger } from '../dialogs/confirmation';
+import { confirmByTyping, confirmDanger } from '../dialogs/confirmation';
 import { showInformationMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { Log } from '../log';
 import type { ConnectionSecrets } from './connectionSecrets';
@@ -55,7 +55,7 @@ export function remoteTools(
 /** Returns what asks the user of this window before a Pod reads the certificates of a node. */
 export function podApprover(settings: Pick<ConnectionSettings, 'read'>): PodApprover {
   return {
-    connections: async () => {
+    readEntries: async () => {
       const { connections, ignored } = settings.read();
       return [...connections, ...ignored];
     },
@@ -64,17 +64,26 @@ export function podApprover(settings: Pick<ConnectionSettings, 'read'>): PodAppr
   };
 }
 
-function confirmPod(plan: PodPlan, isRenewal: boolean): Promise<boolean> {
+async function confirmPod({ plan, isRenewal, typing }: PodQuestion): Promise<boolean> {
   const { question, paragraphs } = describePod(plan);
   const detail = [
     isRenewal && l10n.t('The saved credentials no longer work. They may have been renewed.'),
     ...paragraphs,
     l10n.t('The certificates and the key are saved in the secret storage of VS Code, until you remove the connection.'),
   ];
-  return confirmDanger({
+  const isConfirmed = await confirmDanger({
     message: question,
     detail: detail.filter(Boolean).join('\n\n'),
     confirmLabel: l10n.t('Create Pod'),
+  });
+  if (!isConfirmed || !typing) {
+    return isConfirmed;
+  }
+  const { expected, reason } = typing;
+  return confirmByTyping({
+    title: question,
+    prompt: `${reason} ${l10n.t('Type {0} to confirm.', expected)}`,
+    expected,
   });
 }
 

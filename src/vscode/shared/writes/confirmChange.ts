@@ -1,5 +1,5 @@
 /**
- * Every change of a cluster in VS Code goes through this file, which asks its question and then gives it the writer.
+ * Every change of a cluster in VS Code goes through this file, which asks its question and then requests the writer.
  * The one exception is saving a document: `vscode/values/fileSystem/fileWriter.ts`.
  */
 
@@ -12,13 +12,14 @@ import type {
   ClusterChange,
 } from '../../../capabilities/clusterChange';
 import type { ChangedCluster } from '../../../capabilities/keys/shared/changedCluster';
+import { mayBeProduction } from '../../../capabilities/protection';
 import type { ClusterSource } from '../../../capabilities/source';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
-import { writerKey } from '../../../core/etcd/writerKey';
-import { placeOf } from '../../../report/connectionConfiguration';
+import { describeAddress } from '../../../report/connectionConfiguration';
 import { shortenedKey } from '../../../report/keyInput';
+import { grantWriter } from '../../../sources/protection/admitChange';
 import { showError } from '../commandRegistry';
 import { connectedCluster } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
@@ -71,7 +72,7 @@ export async function requireSameCluster(
   const current = await connectedCluster(connections, connectionId);
   requireGeneration(connections, connectionId, generation);
   // Two clusters that were started with the same flags have the same ID, so only their addresses distinguish them.
-  if (placeOf(current.configuration) !== placeOf(configuration)) {
+  if (describeAddress(current.configuration) !== describeAddress(configuration)) {
     throw new EtcdscopeError('connection.edited', { connectionId });
   }
   return current;
@@ -169,16 +170,13 @@ function withWriter<Outcome, Control>(
   asked: Pick<ChangeQuestion, 'mustType'> = {},
 ): ConfirmedChange<Outcome, Control> {
   const writer: ApplyContext['writer'] = async planned => {
-    const { id: connectionId, production } = planned.configuration;
-    if (!connections.find(connectionId)) {
-      // A repair opens its own connection to a node. The store of a removed connection is closed, and fails.
-      return planned.store[writerKey];
-    }
-    const current = await requireSameCluster(connections, planned);
-    if (current.configuration.production && !production && asked.mustType === undefined) {
-      throw new EtcdscopeError('connection.edited', { connectionId });
-    }
-    return current.store[writerKey];
+    // A repair opens its own connection to a node. The store of a removed connection is closed, and fails.
+    const current = connections.find(planned.configuration.id)
+      ? await requireSameCluster(connections, planned)
+      : planned;
+    // Undo and Retry require no typing, also on production. Their questions have named the mark.
+    const isConfirmedForProduction = asked.mustType !== undefined || mayBeProduction(planned.configuration);
+    return grantWriter(current, { readEntries: async () => connections.entries, isConfirmedForProduction });
   };
   return control => apply({ ...control, writer });
 }

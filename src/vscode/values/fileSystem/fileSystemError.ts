@@ -39,7 +39,7 @@ export function fileSystemError(
           errorSentence(error, connections),
   );
   const isRefused =
-    hasCode(error, 'store.readOnly', 'auth.permissionDenied') ||
+    hasCode(error, 'store.readOnly', 'store.protectionUnknown', 'auth.permissionDenied') ||
     (hasCode(error, 'edit.invalid') && error.facts.reason === 'notEditable');
   return isRefused ? vscode.FileSystemError.NoPermissions(sentence) : vscode.FileSystemError.Unavailable(sentence);
 }

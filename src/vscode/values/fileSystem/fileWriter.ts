@@ -3,10 +3,12 @@ import { LRUCache } from 'lru-cache';
 import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
 import { singleWrite } from '../../../capabilities/keys/shared/undoableWrite';
+import { mayBeProduction } from '../../../capabilities/protection';
+import type { ClusterSource } from '../../../capabilities/source';
 import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
-import { writerKey } from '../../../core/etcd/writerKey';
+import type { KeyWriter } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeChange } from '../../../core/kubernetes/describeChange';
 import { isEditError } from '../../../core/kubernetes/editError';
@@ -15,6 +17,7 @@ import { binaryLanguage } from '../../../manifest/ids';
 import { withoutCompanions } from '../../../report/changeWords';
 import { quoted } from '../../../report/keyInput';
 import { firstNames, shortened } from '../../../report/messageText';
+import { grantWriter } from '../../../sources/protection/admitChange';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { confirmByTyping } from '../../shared/dialogs/confirmation';
@@ -99,11 +102,9 @@ export class FileWriter extends DisposableOwner {
       // After a reload, a save can come before the first read.
       origin = { ...origin, base: origin.base ?? (await this.parts.resumedEdits.resume(document)) };
     }
-    if (!origin && !confirmedFiles.has(id)) {
-      await this.confirmOnProduction(target);
-    }
+    const confirmed = await this.confirmOnProduction(target, origin ? 'document' : 'file', confirmedFiles.has(id));
     const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
-    const { result, generation } = await this.save(request).catch(error => {
+    const { result, generation } = await this.save(request, confirmed).catch(error => {
       if (origin && isEditError(error)) {
         this.parts.problems.show(uri, editDiagnostics(error.problems));
       }
@@ -122,24 +123,32 @@ export class FileWriter extends DisposableOwner {
   }
 
   /**
-   * Saving a document is a confirmation, but pasting a file into the Explorer is none.
+   * Saving a document is a confirmation, because its editor shows that the cluster is production. Pasting a file into
+   * the Explorer is none, and neither is a save to a cluster that could not be identified.
+   * @param wasAsked True if a command has asked already.
+   * @returns The cluster as the user has confirmed it.
    * @throws vscode.FileSystemError if the user declines, and as `Connections.requireChangeable` and
    * `requireSameCluster`.
    */
-  private async confirmOnProduction({ connectionId, key }: KeyTarget): Promise<void> {
+  private async confirmOnProduction(
+    { connectionId, key }: KeyTarget,
+    written: 'document' | 'file',
+    wasAsked: boolean,
+  ): Promise<ClusterSource> {
     const { connections } = this.services;
     await connections.requireChangeable(connectionId, { isAskedLater: true });
     const cluster = await connectedCluster(connections, connectionId);
     const { configuration } = cluster;
     const expected = textToType(configuration);
-    if (expected === undefined) {
-      return;
+    if (expected === undefined || wasAsked || (written === 'document' && !configuration.protectionDoubt)) {
+      return cluster;
     }
     const title = l10n.t('Write {0}?', quoted(key));
     if (!(await confirmByTyping({ title, prompt: typingPrompt(configuration, {}), expected }))) {
       throw vscode.FileSystemError.NoPermissions(l10n.t('Canceled. Nothing was changed.'));
     }
     await requireSameCluster(connections, cluster);
+    return cluster;
   }
 
   /**
@@ -147,22 +156,38 @@ export class FileWriter extends DisposableOwner {
    * the saver asks before it overwrites anything. This applies only to the text of a document: other writes do not ask
    * the user, so they fail.
    */
-  private async save(request: SaveRequest): Promise<Pick<SavedText, 'result' | 'generation'>> {
+  private async save(
+    request: SaveRequest,
+    confirmed: ClusterSource,
+  ): Promise<Pick<SavedText, 'result' | 'generation'>> {
     const { connections } = this.services;
     const { connectionId } = request.target;
     const { saver } = this.parts;
     for (let attempt = 1; ; attempt++) {
-      await connections.requireChangeable(connectionId, { isAskedLater: true });
       // If the cluster is replaced after this point, the writer fails.
-      const { store, generation } = await connectedCluster(connections, connectionId);
+      const cluster = await connectedCluster(connections, connectionId);
+      const { store, generation } = cluster;
       try {
-        return { result: await saver.save({ ...request, generation }, store, store[writerKey]), generation };
+        const writer = this.writerAfterQuestions(cluster, mayBeProduction(confirmed.configuration));
+        return { result: await saver.save({ ...request, generation }, store, writer), generation };
       } catch (error) {
         if (!hasCode(error, 'cluster.replaced') || !request.origin || attempt === maxSaveAttempts) {
           throw error;
         }
       }
     }
+  }
+
+  /** Returns a writer that passes the gate with its first write, because the questions of a save can take minutes. */
+  private writerAfterQuestions(cluster: ClusterSource, isConfirmedForProduction: boolean): Pick<KeyWriter, 'put'> {
+    const request = { readEntries: async () => this.services.connections.entries, isConfirmedForProduction };
+    let granted: Promise<KeyWriter> | undefined;
+    return {
+      put: async (...args) => {
+        granted ??= grantWriter(cluster, request);
+        return (await granted).put(...args);
+      },
+    };
   }
 
   /** Returns true for the text of an open hex dump, which Save As would write to a different key. */

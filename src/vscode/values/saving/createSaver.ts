@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { mayBeProduction } from '../../../capabilities/protection';
 import { brokenSentence } from '../../../capabilities/values';
 import type { DocumentText } from '../../../capabilities/values/shared/encodeDocument';
 import { reviewWrite, type WriteReview } from '../../../capabilities/values/shared/reviewWrite';
@@ -40,7 +41,9 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
       const needsWarning = review.isKubernetes && !review.objection && warning.isNeeded(target);
       // One question covers the first change and the warning, except in production.
       const lines =
-        needsWarning && !configuration.production ? bypassLines(key, review.remarks, reader.etcdPrefixes) : undefined;
+        needsWarning && !mayBeProduction(configuration)
+          ? bypassLines(key, review.remarks, reader.etcdPrefixes)
+          : undefined;
       const wasAsked = await connections.allowChanges(connectionId, lines);
       if (wasAsked && lines) {
         warning.skip(target);

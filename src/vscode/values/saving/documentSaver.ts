@@ -34,7 +34,7 @@ export class DocumentSaver {
    * exists and may not be replaced, or changes during every attempt; `key.notFound` if the key does not exist and may
    * not be created; and whatever encoding, confirming, reading and writing throw.
    */
-  async save(request: SaveRequest, reader: KeyspaceReader, writer: KeyWriter): Promise<SaveResult> {
+  async save(request: SaveRequest, reader: KeyspaceReader, writer: Pick<KeyWriter, 'put'>): Promise<SaveResult> {
     const edit = new PendingEdit(request, reader, this.options);
     const answers: Answers = { objections: new Set(), encryption: new Map() };
     for (let attempt = 1; attempt <= maxWriteAttempts; attempt++) {
@@ -52,7 +52,7 @@ export class DocumentSaver {
     { target, mayCreate, mayReplace }: SaveRequest,
     { edit, answers }: { readonly edit: PendingEdit; readonly answers: Answers },
     reader: KeyspaceReader,
-    writer: KeyWriter,
+    writer: Pick<KeyWriter, 'put'>,
   ): Promise<SaveResult | undefined> {
     const { key } = target;
     const { atRest, confirmWrite } = this.options;

@@ -1,0 +1,218 @@
+/** Finds the connections that lead to the same cluster, by comparing addresses. It connects to none of them. */
+
+import { networkInterfaces } from 'node:os';
+import { LRUCache } from 'lru-cache';
+import { throwIfUnexpected } from '../../core/base/errors';
+import { isLoopback } from '../../core/base/thisMachine';
+import type { ClusterMember } from '../../core/etcd/clusterTypes';
+import { parseEndpoints } from '../../core/etcd/endpoint';
+import type { EtcdReader } from '../../core/etcd/etcdStore';
+import { type ConnectionAddress, describeAddress, sshHosts } from '../../report/connectionConfiguration';
+import { type HostAddresses, lookUpHost } from './lookUpHost';
+
+export type MemberAddresses = Pick<ClusterMember, 'name' | 'clientUrls' | 'peerUrls'>;
+
+/** What a cluster can say about itself. */
+export interface Membership {
+  readonly clusterId?: bigint | undefined;
+  /** Every cluster has a member, so an empty list means that the members are unknown. So does a rejection. */
+  listMembers(): Promise<readonly MemberAddresses[]>;
+}
+
+export function membershipOf(store: EtcdReader, signal?: AbortSignal): Membership {
+  return { clusterId: store.history.known?.clusterId, listMembers: () => store.members({ signal }) };
+}
+
+export interface ClusterMatch<Entry> {
+  /** The connections that lead to the cluster. */
+  readonly same: readonly Entry[];
+  /** Those that can lead to it, because not all of its addresses are known. */
+  readonly undecided: readonly Entry[];
+  /** Set if the reason for `undecided` is this name of the cluster. Otherwise, the member list is missing. */
+  readonly unresolvedHost?: string | undefined;
+  /** Those that count as different, although the resolver gave no answer for their own names. */
+  readonly unresolved: readonly Entry[];
+}
+
+/** Milliseconds. Other connections can belong to a network that is not reachable now, and must not hold up this one. */
+const maxLookupOfOthers = 2000;
+/** Milliseconds. It lets a resolver try its second name server, which glibc does after five seconds. */
+const maxLookupOfCluster = 12_000;
+/** The maximum number of client URLs that are compared. A longer member list counts as unknown. */
+const maxMemberUrls = 64;
+
+/** The pairs of connections that were found to be one cluster. A lookup that fails later does not separate them. */
+const knownPairs = new LRUCache<string, true>({ max: 1000 });
+
+/**
+ * Returns the connections that lead to the same cluster as `given`: they share an endpoint, also under a different name
+ * of its host, or have the endpoint of one of its members. Asks nothing if there are no candidates.
+ * @param membership That of `given`. Without it, only endpoints are compared, and nothing is `undecided`.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function matchCluster<Entry extends ConnectionAddress>(
+  given: ConnectionAddress,
+  candidates: readonly Entry[],
+  membership?: Membership,
+): Promise<ClusterMatch<Entry>> {
+  if (candidates.length === 0) {
+    return { same: [], undecided: [], unresolved: [] };
+  }
+  // The names of the cluster come first, because lookups that hang would keep theirs from starting.
+  const cluster = membership
+    ? await findClusterAddresses(given, membership)
+    : await resolveEndpoints(given, maxLookupOfOthers);
+  const others = await Promise.all(candidates.map(each => resolveEndpoints(each, maxLookupOfOthers)));
+  const same: Entry[] = [];
+  const undecided: Entry[] = [];
+  const unresolved: Entry[] = [];
+  for (const [index, candidate] of candidates.entries()) {
+    const other = others[index] as Addresses;
+    const pair = `${membership?.clusterId} ${describeAddress(given)} ${describeAddress(candidate)}`;
+    const hasFailed = cluster.hasFailedLookup || cluster.lacksMembers || other.hasFailedLookup;
+    if (other.texts.some(text => cluster.texts.includes(text)) || (hasFailed && knownPairs.has(pair))) {
+      knownPairs.set(pair, true);
+      same.push(candidate);
+      continue;
+    }
+    knownPairs.delete(pair);
+    if (membership && (cluster.lacksMembers || cluster.unansweredHost !== undefined)) {
+      undecided.push(candidate);
+    } else if (other.unansweredHost !== undefined) {
+      unresolved.push(candidate);
+    }
+  }
+  return { same, undecided, unresolved, unresolvedHost: cluster.lacksMembers ? undefined : cluster.unansweredHost };
+}
+
+interface Addresses {
+  /** Texts that are equal for equal places, such as `10.0.0.1 2379`. */
+  readonly texts: readonly string[];
+  readonly hasFailedLookup?: boolean;
+  /** A name that should have an address on this machine, and for which the resolver gave no answer. */
+  readonly unansweredHost?: string | undefined;
+  readonly lacksMembers?: boolean;
+}
+
+function combine(parts: readonly Addresses[]): Addresses {
+  return {
+    texts: parts.flatMap(({ texts }) => texts),
+    hasFailedLookup: parts.some(({ hasFailedLookup }) => hasFailedLookup),
+    unansweredHost: parts.find(({ unansweredHost }) => unansweredHost !== undefined)?.unansweredHost,
+    lacksMembers: parts.some(({ lacksMembers }) => lacksMembers),
+  };
+}
+
+async function findClusterAddresses(given: ConnectionAddress, membership: Membership): Promise<Addresses> {
+  const [own, members = []] = await Promise.all([
+    resolveEndpoints(given, given.ssh === undefined ? maxLookupOfCluster : maxLookupOfOthers),
+    membership.listMembers().catch(error => void throwIfUnexpected(error, 'cancelled')),
+  ]);
+  return combine([own, await resolveMembers(members, given, own.texts.some(isLocal))]);
+}
+
+async function resolveEndpoints(address: ConnectionAddress, maxMilliseconds: number): Promise<Addresses> {
+  const { endpoints, ssh, kubectl } = address;
+  if (kubectl) {
+    return { texts: [`pods ${kubectl.context} ${kubectl.namespace}`] };
+  }
+  const nodes = sshHosts({ ssh }).map(host => host.replace(/^.*@/, '').replace(/^\[?(.*?)\]?(?::\d+)?$/, '$1'));
+  // The names behind a tunnel belong to a different network, and a host can be an alias that only ssh knows.
+  const unanswered: Failures = nodes.length > 0 ? [] : ['temporary', 'timeout'];
+  const lookups = hostsOf(endpoints).flatMap(({ host, port }) => {
+    // Behind a tunnel, a loopback address is one of the remote machine.
+    const hosts = nodes.length > 0 && isLoopback(host) ? nodes : [host];
+    return hosts.map(each => resolveHost(each, port, maxMilliseconds, unanswered));
+  });
+  return combine([{ texts: nodes.map(node => `node ${node}`) }, ...(await Promise.all(lookups))]);
+}
+
+/**
+ * Returns the addresses that the members advertise.
+ * @param isHere True if the connection leads to this machine. A member that advertises 127.0.0.1 means its own.
+ */
+async function resolveMembers(
+  members: readonly MemberAddresses[],
+  { ssh, kubectl }: ConnectionAddress,
+  isHere: boolean,
+): Promise<Addresses> {
+  const urls = members.flatMap(({ clientUrls }) => clientUrls);
+  const hosts = hostsOf(urls.slice(0, maxMemberUrls)).filter(
+    ({ host }) => isHere || !isLoopback(host.replace('0.0.0.0', 'localhost')),
+  );
+  const lookups = hosts.map(async ({ host, port }) => {
+    if (ssh ?? kubectl) {
+      // The names behind a tunnel belong to a different network.
+      return { texts: [addressText(host, port)] };
+    }
+    // Members often advertise names that exist only inside their Kubernetes, so an error of the resolver is usual.
+    return resolveHost(host, port, maxLookupOfCluster, ['timeout']);
+  });
+  const nodes = members.slice(0, maxMemberUrls).flatMap(nodeAddresses);
+  const lacksMembers = urls.length === 0 || urls.length > maxMemberUrls;
+  return combine([{ texts: nodes, lacksMembers }, ...(await Promise.all(lookups))]);
+}
+
+type Failures = readonly HostAddresses['failure'][];
+
+/** @param unanswered The failures after which the host can still have an address. */
+async function resolveHost(
+  host: string,
+  port: number,
+  maxMilliseconds: number,
+  unanswered: Failures,
+): Promise<Addresses> {
+  const { addresses, failure } = await lookUpHost(host, maxMilliseconds);
+  return {
+    texts: [host, ...addresses].map(each => addressText(each, port)),
+    hasFailedLookup: failure !== undefined,
+    unansweredHost: unanswered.includes(failure) ? host : undefined,
+  };
+}
+
+/**
+ * A member that advertises a loopback address is known to a connection by its node: that of its peer URL, which usually
+ * has its name.
+ */
+function nodeAddresses({ name, clientUrls, peerUrls }: MemberAddresses): readonly string[] {
+  const [client] = hostsOf(clientUrls.slice(0, 1));
+  const [peer] = hostsOf(peerUrls.slice(0, 1));
+  if (!client || !peer || !isLoopback(client.host) || isLoopback(peer.host)) {
+    return [];
+  }
+  return [peer.host, name].map(host => addressText(host, client.port)).filter(address => !isLocal(address));
+}
+
+/** Omits URLs that are not valid. */
+function hostsOf(urls: readonly string[]): ReturnType<typeof parseEndpoints> {
+  return urls.flatMap(url => {
+    try {
+      return parseEndpoints([url], url.startsWith('https:'));
+    } catch {
+      return [];
+    }
+  });
+}
+
+/**
+ * All addresses of this machine count as one: a member of kubeadm also listens on 127.0.0.1, but does not advertise
+ * that.
+ */
+function addressText(given: string, port: number): string {
+  const host = given.toLowerCase().replace(/^::ffff:/, '');
+  const isOwn = /^(?:0\.0\.0\.0|::)$/.test(host) || isLoopback(host) || ownAddresses().includes(host);
+  return `${isOwn ? '127.0.0.1' : host} ${port}`;
+}
+
+function ownAddresses(): readonly string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap(all => all?.map(({ address }) => address) ?? []);
+  } catch {
+    // A sandbox can forbid this call.
+    return [];
+  }
+}
+
+function isLocal(address: string): boolean {
+  return isLoopback(address.split(' ')[0] ?? '');
+}
