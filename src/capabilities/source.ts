@@ -29,8 +29,8 @@ interface CommonSource {
   /** Set if `reader` returns the keys of an earlier revision. */
   readonly revision?: bigint | undefined;
   /**
-   * Counts how often the cluster of this connection turned out to be restored or replaced. A cluster uses its revisions
-   * again after that, so compare them only within one generation.
+   * Counts how often the cluster of this connection turned out to be restored or replaced, or its address was edited.
+   * The same revisions can mean different writes after that, so compare them only within one generation.
    */
   readonly generation?: number | undefined;
   /** What earlier runs have read of this source. Only a front end that stays connected has it. */

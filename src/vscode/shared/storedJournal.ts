@@ -7,6 +7,7 @@ import { DisposableOwner, Emitter } from '../../core/base/disposable';
 import type { ClusterCondition } from '../../core/health/memberState';
 import { errorSummary } from '../../report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
+import { wasAddressEdited } from './connections/connection';
 
 const memoryKey = 'journal';
 /** How long entries are kept, in milliseconds. */
@@ -44,13 +45,15 @@ export class Journal extends DisposableOwner {
     this.add(connectionId, { time: Date.now(), origin: 'done', sentence });
   }
 
-  private observe({ configuration: { id, file }, state, generation = 0, condition: current }: Connection): void {
+  private observe(connection: Connection): void {
+    const { state, generation = 0, condition: current } = connection;
+    const { id, file } = connection.configuration;
     const before = this.known.get(id);
     const condition = current ?? before?.condition;
     this.known.set(id, { condition, generation });
     const last = () => this.stored().findLast(entry => entry.connectionId === id && entry.origin === 'seen');
     const sentences = presentItems([
-      generation > (before?.generation ?? 0) && l10n.t('The cluster was restored from a backup, or replaced.'),
+      generation > (before?.generation ?? 0) && describeNewGeneration(connection),
       state.kind === 'failed' && !file && l10n.t('Could not connect: {0}.', errorSummary(state.error)),
       ...(condition ? conditionSentences(before?.condition, condition) : []),
     ]);
@@ -74,4 +77,10 @@ export class Journal extends DisposableOwner {
     const stored = this.memory.get<unknown>(memoryKey);
     return journalEntries(stored) ? stored : [];
   }
+}
+
+function describeNewGeneration(connection: Connection): string {
+  return wasAddressEdited(connection)
+    ? l10n.t('The address of the connection was edited.')
+    : l10n.t('The cluster was restored from a backup, or replaced.');
 }

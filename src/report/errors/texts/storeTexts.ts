@@ -79,7 +79,7 @@ export function storeTexts(): ErrorTexts<
       sentence: ({ cluster, key, fact }) =>
         (fact('reason') === 'clusterReplaced'
           ? l10n.t(
-              'Nothing was written: {cluster} was restored from a backup or replaced by a different cluster since you opened {key}.',
+              'Nothing was written: {cluster} was restored from a backup, replaced, or given a different address since you opened {key}.',
               { cluster, key },
             )
           : undefined) ??
@@ -223,7 +223,9 @@ export function storeTexts(): ErrorTexts<
       summary: l10n.t('restored or replaced'),
       sentence: ({ cluster, fact }) =>
         sentences(
-          l10n.t('{cluster} was restored from a backup or replaced by a different cluster.', { cluster }),
+          fact('reason') === 'addressEdited'
+            ? l10n.t('The address of {cluster} was edited, so it may lead to a different cluster now.', { cluster })
+            : l10n.t('{cluster} was restored from a backup or replaced by a different cluster.', { cluster }),
           ending(fact('actual'), actual =>
             l10n.t('It was at revision {revision} and is now at revision {actual}.', {
               revision: fact('revision') ?? '?',

@@ -30,7 +30,7 @@ export interface Connection {
   /** The revision at which the tree shows the keyspace; absent for the current one. */
   readonly browsedRevision?: bigint | undefined;
   /**
-   * As in {@link Source}, but also while it is not connected. Absent until the cluster is first restored or replaced.
+   * As in {@link Source}, but also while it is not connected. Absent until it first changes.
    */
   readonly generation?: number | undefined;
   /** The `cluster.replaced` that began this generation. */
@@ -104,6 +104,11 @@ export function isKine(connection: Pick<Connection, 'source'> | undefined): bool
 /** Returns true if the connection is marked as read-only, or is connected to kine. */
 export function isReadOnly(connection: Connection | undefined): boolean {
   return connection?.configuration.readOnly === true || isKine(connection);
+}
+
+/** Returns true if the current generation began because the user gave the connection a different address. */
+export function wasAddressEdited(connection: Pick<Connection, 'replacement'> | undefined): boolean {
+  return connection?.replacement?.facts.reason === 'addressEdited';
 }
 
 /** Returns the prefixes by which the keys of a connection are interpreted. */

@@ -4,7 +4,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage, throwIfAborted } f
 import type { HistoryMark } from '../../../core/etcd/clusterTypes';
 import type { ClusterCondition } from '../../../core/health/memberState';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { type ConnectionConfiguration, describeAddress } from '../../../report/connectionConfiguration';
 import type { OpenConnection, OpenedConnection } from '../../../sources/openedConnection';
 import type { Connection, ConnectionIntent, ConnectionState, ConnectOptions } from './connection';
 
@@ -37,6 +37,7 @@ export class ConnectionSession implements Connection, Disposable {
   private history: HistoryMark | undefined;
   /** A watch and an open document still interpret keys while the cluster is connected again. */
   private readonly clusterPrefixes = new Set<string>();
+  private wasConnected = false;
   private replacedAt = Number.NEGATIVE_INFINITY;
   condition: ClusterCondition | undefined;
   browsedRevision: bigint | undefined;
@@ -63,9 +64,18 @@ export class ConnectionSession implements Connection, Disposable {
     return this.state.kind === 'connected' || this.state.kind === 'connecting';
   }
 
-  /** Applies changes that matter only to the next attempt, such as a new name. An open source is not affected. */
+  /**
+   * Applies changes that matter only to the next attempt, such as a new name. An open source is not affected, so
+   * disconnect before the address changes.
+   */
   setConfiguration(configuration: ConnectionConfiguration): void {
+    const isMoved = describeAddress(configuration) !== describeAddress(this.configuration);
     this.configuration = configuration;
+    // Two clusters that were started with the same flags have the same ID, so no answer proves that this is the same.
+    if (isMoved && this.wasConnected) {
+      this.beginGeneration(new EtcdscopeError('cluster.replaced', { reason: 'addressEdited' }));
+      this.clusterPrefixes.clear();
+    }
   }
 
   /**
@@ -153,6 +163,7 @@ export class ConnectionSession implements Connection, Disposable {
     try {
       const opened = await this.openAnyHistory(signal);
       this.opened = opened;
+      this.wasConnected = true;
       opened.source.store?.history.onDidEnd(error => this.connectAnew(opened, error));
       this.attempt = undefined;
       this.setState({ kind: 'connected' });
@@ -174,7 +185,7 @@ export class ConnectionSession implements Connection, Disposable {
       if (this.history === undefined || !hasCode(error, 'cluster.replaced')) {
         throw error;
       }
-      this.beginGeneration(error);
+      this.noteReplacement(error);
       return this.openUnlessAborted(signal);
     }
   }
@@ -189,7 +200,7 @@ export class ConnectionSession implements Connection, Disposable {
     const isFirst = performance.now() - this.replacedAt > minReplacementInterval;
     this.opened = undefined;
     this.browsedRevision = undefined;
-    this.beginGeneration(error);
+    this.noteReplacement(error);
     if (isFirst) {
       // Unlike a disconnect by the user, this fires no event, so that expanded tree items stay expanded.
       this.state = { kind: 'disconnected' };
@@ -200,12 +211,17 @@ export class ConnectionSession implements Connection, Disposable {
     outdated.close();
   }
 
-  private beginGeneration(error: EtcdscopeError): void {
-    this.history = undefined;
+  private noteReplacement(error: EtcdscopeError): void {
     this.replacedAt = performance.now();
-    this.generation = (this.generation ?? 0) + 1;
-    this.replacement = error;
+    this.beginGeneration(error);
     this.listener.didReplaceCluster(withConnection(error, this.configuration.id));
+  }
+
+  /** Makes everything that was read or planned so far belong to a different cluster. */
+  private beginGeneration(reason: EtcdscopeError): void {
+    this.history = undefined;
+    this.generation = (this.generation ?? 0) + 1;
+    this.replacement = reason;
   }
 
   /** Stops waiting when the attempt is aborted. If it succeeds later, closes the source immediately. */

@@ -17,7 +17,6 @@ import type { ClusterSource } from '../../../capabilities/source';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
-import { describeAddress } from '../../../report/connectionConfiguration';
 import { shortenedKey } from '../../../report/keyInput';
 import { grantWriter } from '../../../sources/protection/admitChange';
 import { showError } from '../commandRegistry';
@@ -47,7 +46,8 @@ export async function clusterToChange(
 
 /**
  * Checks that a connection still has the same cluster.
- * @throws EtcdscopeError `cluster.replaced` if it has met a restored or a different cluster since this generation.
+ * @throws EtcdscopeError `cluster.replaced` if it has met a restored or a different cluster since this generation, or
+ * its address was edited.
  */
 export function requireGeneration(
   connections: Connections,
@@ -61,7 +61,7 @@ export function requireGeneration(
 
 /**
  * Returns the current source of a connection, after checking that it leads to the cluster of an earlier one.
- * @throws EtcdscopeError `connection.edited`, `cluster.replaced`, and the errors of connecting.
+ * @throws EtcdscopeError `cluster.replaced`, and the errors of connecting.
  */
 export async function requireSameCluster(
   connections: Connections,
@@ -71,10 +71,6 @@ export async function requireSameCluster(
   // Connecting again reveals whether the cluster was replaced.
   const current = await connectedCluster(connections, connectionId);
   requireGeneration(connections, connectionId, generation);
-  // Two clusters that were started with the same flags have the same ID, so only their addresses distinguish them.
-  if (describeAddress(current.configuration) !== describeAddress(configuration)) {
-    throw new EtcdscopeError('connection.edited', { connectionId });
-  }
   return current;
 }
 

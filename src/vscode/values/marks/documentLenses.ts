@@ -88,7 +88,7 @@ function commandForExternalChange(uri: vscode.Uri, externalChange: ExternalChang
         : l10n.t('$(warning)\u00a0Changed in the meantime · Compare'),
       tooltip: externalChange.isRestored
         ? l10n.t(
-            'The cluster was restored from a backup or replaced, and the key is at revision {0} now. Click to compare your text with the current value.',
+            'The cluster was restored from a backup or replaced, or the address of the connection was edited. The key is at revision {0} now. Click to compare your text with the current value.',
             revision,
           )
         : l10n.t('The key was changed at revision {0}. Click to compare your text with the current value.', revision),

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { shortenedKey } from '../../../report/keyInput';
 import { firstNames, numberText, shortened } from '../../../report/messageText';
-import type { Connection, Connections } from '../../shared/connections/connection';
+import { type Connection, type Connections, wasAddressEdited } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { findOpenDocument } from '../openDocuments';
@@ -22,18 +22,20 @@ export function createAskToReplace(
     const { target, current } = conflict;
     const connection = connections.find(target.connectionId);
     const detail = connectionLineOf(connections, target.connectionId);
+    const edited = conflict.isClusterReplaced && wasAddressEdited(connection) ? sentenceOfEdited(conflict) : undefined;
     if (current === undefined) {
       const create = l10n.t('Create Again');
-      const message = [sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)].join(' ').trim();
+      const message = [edited ?? sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)]
+        .join(' ')
+        .trim();
       return (await showWarningMessage(message, { modal: true, detail }, create)) === create;
     }
     const compare = l10n.t('Compare');
     const write = conflict.merged ? l10n.t('Apply My Changes') : l10n.t('Overwrite');
     const reload = l10n.t('Reload');
     const options = { modal: true, detail: [detail, ...changesOf(conflict)].join('\n') };
-    switch (
-      await showWarningMessage(sentenceOfChanged(conflict, current.modRevision), options, compare, write, reload)
-    ) {
+    const message = edited ?? sentenceOfChanged(conflict, current.modRevision);
+    switch (await showWarningMessage(message, options, compare, write, reload)) {
       case write:
         return true;
       case compare:
@@ -48,6 +50,13 @@ export function createAskToReplace(
         return false;
     }
   };
+}
+
+function sentenceOfEdited({ target }: SaveConflict): string {
+  return l10n.t(
+    "The address of the connection was edited since you opened '{0}', so this may be a different cluster. Nothing was written.",
+    shortenedKey(target.key),
+  );
 }
 
 function sentenceOfMissing({ target, expectedRevision, isClusterReplaced }: SaveConflict): string {

@@ -2,6 +2,7 @@ import type * as vscode from 'vscode';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import { readKey, readPast } from '../../../core/keyspace/keyReads';
+import { describeAddress } from '../../../report/connectionConfiguration';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { targetFromUri } from '../../shared/targets/keyUri';
 import type { ExternalChange } from '../documentStates';
@@ -17,7 +18,8 @@ export interface RestoredBase {
 /**
  * Reads the state of a key that a text of an earlier window is based on. If etcd has compacted it, the base has its
  * revision but no value, so a save asks instead of merging.
- * @returns undefined if the cluster was restored or replaced, or if the key opens in a different form now.
+ * @returns undefined if the cluster was restored or replaced, if the address of the connection was edited, or if the
+ * key opens in a different form now.
  * @throws EtcdscopeError if the cluster cannot be read.
  */
 export async function restoreBase(
@@ -26,8 +28,8 @@ export async function restoreBase(
   sources: DocumentSources,
 ): Promise<RestoredBase | undefined> {
   const { connectionId, key, entry } = targetFromUri(uri);
-  const { store, generation } = await connectedCluster(sources.connections, connectionId);
-  if (!(await store.continues(saved.mark, { key }))) {
+  const { store, generation, configuration } = await connectedCluster(sources.connections, connectionId);
+  if (describeAddress(configuration) !== saved.address || !(await store.continues(saved.mark, { key }))) {
     return undefined;
   }
   const current = await readKey(store, key);

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
+import { describeAddress } from '../../../report/connectionConfiguration';
 import type { Services } from '../../shared/services';
 import { pendingKeys } from '../../shared/values/pendingKeys';
 import type { DocumentStates } from '../documentStates';
@@ -108,8 +109,8 @@ export class ResumedEdits extends DisposableOwner {
   private describe(uri: vscode.Uri, base: BaseRevision): SavedBase | undefined {
     const { source, generation } = this.sources.connections.find(uri.authority) ?? {};
     const mark = generation === base.generation ? source?.store?.history.known : undefined;
-    if (mark && !this.descriptions.has(base)) {
-      this.descriptions.set(base, toSavedBase(base, mark));
+    if (source && mark && !this.descriptions.has(base)) {
+      this.descriptions.set(base, toSavedBase(base, { mark, address: describeAddress(source.configuration) }));
     }
     return this.descriptions.get(base);
   }

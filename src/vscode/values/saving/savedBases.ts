@@ -12,6 +12,8 @@ export interface SavedBase {
   readonly revision: bigint;
   /** The history in which the revision has its meaning. */
   readonly mark: HistoryMark;
+  /** The `describeAddress` of the connection, which can be edited between two windows. */
+  readonly address: string;
   /** See {@link describeForm}. */
   readonly form: string;
   /**
@@ -68,13 +70,13 @@ export class SavedBases {
  */
 export function toSavedBase(
   { revision, valueDigest, textValue, facts }: BaseRevision,
-  mark: HistoryMark,
+  cluster: Pick<SavedBase, 'mark' | 'address'>,
 ): SavedBase | undefined {
   if (!facts || textValue) {
     return undefined;
   }
   const isSecret = facts.isSecret || facts.protection !== undefined;
-  return { revision, mark, form: describeForm(facts), valueDigest: isSecret ? undefined : valueDigest };
+  return { revision, ...cluster, form: describeForm(facts), valueDigest: isSecret ? undefined : valueDigest };
 }
 
 /** Describes how a text represents its value. A text in a different form than its base would be saved wrongly. */
@@ -100,12 +102,18 @@ function entryFrom(saved: unknown): [string, SavedBase][] {
   if (!isRecord(saved)) {
     return [];
   }
-  const { uri, form } = saved;
+  const { uri, form, address } = saved;
   const revision = bigintFrom(saved.revision);
   const mark = markFrom(saved.mark);
-  if (typeof uri !== 'string' || typeof form !== 'string' || revision === undefined || !mark) {
+  if (
+    typeof uri !== 'string' ||
+    typeof form !== 'string' ||
+    typeof address !== 'string' ||
+    revision === undefined ||
+    !mark
+  ) {
     return [];
   }
   const valueDigest = typeof saved.valueDigest === 'string' ? saved.valueDigest : undefined;
-  return [[uri, { revision, mark, form, valueDigest }]];
+  return [[uri, { revision, mark, address, form, valueDigest }]];
 }
