@@ -1,5 +1,5 @@
 import { bytesFromText } from '../core/base/bytes';
-import { throwUnless } from '../core/base/errors';
+import { throwIfUnanswered, throwUnless } from '../core/base/errors';
 import { findRegistries, hasKubernetes, registriesAmong } from '../core/health/kubernetesFacts';
 import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
 import { prefixesOfBoth } from '../core/kubernetes/registryObjects';
@@ -56,11 +56,12 @@ export async function namespaceKeys(
 }
 
 /**
- * Returns the prefixes for keys that can be from any of these sources. A source that cannot be searched adds only what
- * is known.
+ * Returns the prefixes for keys that can be from any of these sources. A source that may not be searched, or is
+ * corrupted, adds only what is known.
+ * @throws EtcdscopeError if a cluster does not answer. Its Secrets would not be recognized below a different prefix.
  */
 export async function prefixesOfSources(...sources: readonly Source[]): Promise<Set<string>> {
-  await Promise.all(sources.map(({ reader }) => knownRegistries(reader).catch(() => undefined)));
+  await Promise.all(sources.map(({ reader }) => knownRegistries(reader).catch(throwIfUnanswered)));
   return prefixesOfBoth(...sources);
 }
 

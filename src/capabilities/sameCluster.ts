@@ -1,4 +1,5 @@
 import { bytesFromText } from '../core/base/bytes';
+import { throwIfUnanswered } from '../core/base/errors';
 import { decodeValue } from '../core/kubernetes/decodeValue';
 import { textAt } from '../core/kubernetes/json';
 import { knownRegistries } from './knownRegistries';
@@ -21,11 +22,12 @@ export type ClusterRelation = 'same' | 'different' | 'unknown';
  * Compares the uids of the namespaces `kube-system`, which live as long as their Kubernetes clusters, also if etcd is
  * restored. Without them, compares the ID of the cluster that wrote a log. It says nothing about two live clusters,
  * which users may compare on purpose.
+ * @throws EtcdscopeError if a cluster does not answer, because `unknown` drops the warning about a different cluster.
  */
 export async function findRelation(one: Source, other: Source): Promise<ClusterRelation> {
   const hasLog = [one, other].some(({ kind }) => kind === 'wal');
   for (const idsOf of hasLog ? [readUids, readClusterId] : [readUids]) {
-    const [left, right] = await Promise.all([one, other].map(source => idsOf(source).catch(() => noIds)));
+    const [left, right] = await Promise.all([one, other].map(source => idsOf(source).catch(throwIfUnanswered)));
     const equal = [...(left ?? noIds)].flatMap(([place, id]) => (right?.has(place) ? [right.get(place) === id] : []));
     if (equal.length > 0) {
       // Of several Kubernetes clusters in one etcd, some can have been set up anew.

@@ -216,6 +216,22 @@ export function isOutage(error: unknown): error is EtcdscopeError {
   return hasCode(error, ...outageCodes) || (hasCode(error, 'connection.notEtcd') && error.facts.answer === 'closed');
 }
 
+/**
+ * Returns true if a server has not answered a question, so that nothing may be concluded from the error. In contrast,
+ * "permission denied" and "compacted" are answers.
+ */
+export function isUnanswered(error: unknown): error is EtcdscopeError {
+  return isOutage(error) || hasCode(error, 'cluster.tooManyRequests', 'call.failed', 'connection.closed');
+}
+
+/** For a `catch` that continues without the result: throws the error again unless it is an answer of the server. */
+export function throwIfUnanswered(error: unknown): undefined {
+  if (isUnanswered(error)) {
+    throw error;
+  }
+  return undefined;
+}
+
 /** Returns the code and its facts, for logs and test output. Facts never contain a value. */
 function describe(code: ErrorCode, facts: ErrorFacts): string {
   const parts = Object.entries(facts)

@@ -3,6 +3,7 @@ import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/configurationText';
 import { collectMembers } from '../../../core/health/collectMembers';
+import { settleAsFact } from '../../../core/health/healthFacts';
 import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
 import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { findRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
@@ -80,7 +81,7 @@ async function judgeCluster(
       sentence: cluster ?? l10n.t('Name the cluster with --ssh, --endpoints or --connection.'),
     };
   }
-  const relation = await findRelation(backup, cluster);
+  const { value: relation, problem } = await settleAsFact(findRelation(backup, cluster));
   if (relation === 'same') {
     return { level: 'good', sentence: l10n.t('It is of this cluster: kube-system has the same uid.') };
   }
@@ -105,9 +106,16 @@ async function judgeCluster(
   const isShared = saved.some(({ id, peerUrls }) =>
     members.some(live => live.id === id || live.peerUrls.some(url => peerUrls.includes(url))),
   );
-  return isShared
-    ? { level: 'good', sentence: l10n.t('It is probably of this cluster: they have a member in common.') }
-    : { level: 'bad', sentence: l10n.t('It is probably of a different cluster: they have no member in common.') };
+  if (!isShared) {
+    return { level: 'bad', sentence: l10n.t('It is probably of a different cluster: they have no member in common.') };
+  }
+  // A Kubernetes that was set up anew on the same machines has the same members.
+  return problem && content.hasKubernetes
+    ? {
+        level: 'unknown',
+        sentence: l10n.t('It has a member in common with the cluster, but the uid of kube-system could not be read.'),
+      }
+    : { level: 'good', sentence: l10n.t('It is probably of this cluster: they have a member in common.') };
 }
 
 async function judgeKeyCount(

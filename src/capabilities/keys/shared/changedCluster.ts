@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, throwIfAborted } from '../../../core/base/errors';
+import { EtcdscopeError, throwIfAborted, throwIfUnanswered } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { ShownKeyspace } from '../../../core/writes/applyChanges';
 import { errorSentence } from '../../../report/errors/errorSentences';
@@ -33,9 +33,9 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
       ...(store.isKine && { reason: 'kine' }),
     });
   }
-  // The warnings about Kubernetes need the prefixes of its API servers. The search can fail for a user who may write
-  // keys but not read all of them.
-  await knownRegistries(store).catch(() => undefined);
+  // The warnings about Kubernetes need the prefixes of its API servers. Only a refusal is accepted, as for a user who
+  // may write keys but not read all of them.
+  await knownRegistries(store).catch(throwIfUnanswered);
   throwIfAborted(signal);
   const { id, name, endpoints } = configuration;
   return {

@@ -41,6 +41,13 @@ export interface ConnectOptions {
   readonly mayAsk: boolean;
 }
 
+export interface ChangeableOptions {
+  /** True if the caller calls {@link Connections.allowChanges} before it writes. */
+  readonly isAskedLater?: boolean;
+  /** True if no key is written. Maintenance has its own question, and must work while keys cannot be read. */
+  readonly isMaintenance?: boolean;
+}
+
 /** The connections of this window. Only this object holds live stores. */
 export interface Connections {
   /** In the order of the settings, followed by the snapshots in the order in which they were opened. */
@@ -61,10 +68,9 @@ export interface Connections {
   reader(id: string): Promise<KeyspaceReader>;
   /**
    * Connects, and checks that the cluster may be changed. Throws `store.readOnly` if the connection is marked as
-   * read-only or cannot write, and `store.protectionUnknown` if it can be read-only. With `isAskedLater`, the caller
-   * must call {@link allowChanges} before it writes.
+   * read-only or cannot write, and `store.protectionUnknown` if it can be read-only.
    */
-  requireChangeable(id: string, options?: { readonly isAskedLater: boolean }): Promise<void>;
+  requireChangeable(id: string, options?: ChangeableOptions): Promise<void>;
   /**
    * Asks before the first change on a new connection. Returns true if it has asked, and throws `cancelled` if the user
    * declines.

@@ -1,6 +1,6 @@
 import { type Protection, refuseIfReadOnly, withProtection } from '../../../capabilities/protection';
 import { type Disposable, Emitter, toDisposable } from '../../../core/base/disposable';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import { EtcdscopeError, hasCode, throwIfUnanswered } from '../../../core/base/errors';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
@@ -169,7 +169,7 @@ export class ConnectionManager implements Connections, Disposable {
     return (await this.session(id).connect()).wholeReader;
   }
 
-  async requireChangeable(id: string, { isAskedLater = false } = {}): Promise<void> {
+  async requireChangeable(id: string, { isAskedLater = false, isMaintenance = false } = {}): Promise<void> {
     // An earlier doubt is no reason to refuse, because the cluster is asked again.
     refuseIfReadOnly({ ...this.session(id).configuration, protectionDoubt: undefined });
     await this.session(id).connect();
@@ -179,9 +179,12 @@ export class ConnectionManager implements Connections, Disposable {
     if (store === undefined || store.isKine) {
       throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
     }
+    if (isMaintenance) {
+      return;
+    }
     // The warnings of a write require the prefixes of the API servers.
     const { knownRegistries } = await import('../../../capabilities/knownRegistries');
-    await knownRegistries(reader).catch(error => this.log.error('Looking for Kubernetes', error));
+    await knownRegistries(reader).catch(throwIfUnanswered);
     if (!isAskedLater) {
       await this.allowChanges(id);
     }

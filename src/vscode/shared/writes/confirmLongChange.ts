@@ -61,6 +61,6 @@ export async function confirmLongChange<Progress>(
  * @throws EtcdscopeError as `Connections.requireChangeable`.
  */
 export async function clusterToMaintain({ connections }: Services, connectionId: string): Promise<ClusterSource> {
-  await connections.requireChangeable(connectionId, { isAskedLater: true });
+  await connections.requireChangeable(connectionId, { isMaintenance: true });
   return connectedCluster(connections, connectionId);
 }

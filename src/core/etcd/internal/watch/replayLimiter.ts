@@ -1,5 +1,5 @@
 import { Emitter } from '../../../base/disposable';
-import { EtcdscopeError, throwIfUnexpected } from '../../../base/errors';
+import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../base/errors';
 import type { CallOptions, RangeRequest } from '../../../base/keyValue';
 import { maxPastRevisions, maxReplayedRevisions, minCostlyRevisions } from '../../../keyspace/writeHistory';
 import type { MemberStatus } from '../../clusterTypes';
@@ -48,14 +48,18 @@ export class Replays {
 
   private async *replay(options: WatchOptions & { readonly startRevision: bigint }): Updates {
     const { key, rangeEnd, startRevision, signal } = options;
-    // If one of these fails, as for a compacted revision, the watch itself reports why.
-    const [status, isProxied] =
-      (await Promise.all([
-        this.store.status({ signal }),
-        this.store.isBehindGrpcProxy({ signal }),
-        this.store.range({ key, countOnly: true, revision: startRevision }, { signal }),
-      ]).catch(error => throwIfUnexpected(error))) ?? [];
-    const newest = status?.header.revision ?? 0n;
+    const [status, isProxied, start] = await Promise.all([
+      this.store.status({ signal }).catch(error => void throwIfUnexpected(error)),
+      this.store.isBehindGrpcProxy({ signal }).catch(error => void throwIfUnexpected(error)),
+      this.store.range({ key, countOnly: true, revision: startRevision }, { signal }).catch(error => error),
+    ]);
+    if (hasCode(start, 'revision.compacted', 'revision.future', 'auth.permissionDenied')) {
+      // The watch itself reports why it cannot start.
+      yield* this.watchWhole(options);
+      return;
+    }
+    // The limit also holds for a user who may not read the status.
+    const newest = status?.header.revision ?? this.store.history.known?.revision ?? 0n;
     const revisions = newest - startRevision;
     if (revisions > maxReplayedRevisions) {
       throw new EtcdscopeError('revision.tooFarBack', { revision: newest - maxPastRevisions });
@@ -63,8 +67,9 @@ export class Replays {
     if (revisions >= minCostlyRevisions && !options.isBrief) {
       this.announce(Number(revisions));
     }
-    const canSplit = status && rangeEnd && newest > startRevision && !isProxied && hasReliableProgress(status.version);
-    if (canSplit) {
+    const isReliable =
+      status && isProxied === false && !(start instanceof Error) && hasReliableProgress(status.version);
+    if (isReliable && rangeEnd && newest > startRevision) {
       yield* splitReplay(this.watchWhole, { ...options, rangeEnd }, newest);
     } else {
       yield* this.watchWhole(options);
