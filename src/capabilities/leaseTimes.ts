@@ -3,7 +3,9 @@
  * Kubernetes renews its Leases every few seconds (coordination.k8s.io/v1, spec.renewTime): the state of a Lease at a
  * revision shows the time of that revision, with the precision of one renewal.
  */
+
 import { bytesFromText } from '../core/base/bytes';
+import { throwIfUnanswered } from '../core/base/errors';
 import { type CallOptions, type KeyValue, prefixRange } from '../core/base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
 import type { TimeSpan } from '../core/keyspace/revisionClock';
@@ -56,8 +58,8 @@ export async function readLeaseSpan(
   const followed = leases.toSorted((a, b) => b.time - a.time).slice(0, maxFollowed);
   const requests = followed.flatMap(({ keyValue: { key } }) => later.map(each => ({ key, revision: each })));
   // A log does not have every value.
-  const results = await reader.ranges(requests.slice(0, maxRangesTogether), options).catch(() => []);
-  const renewals = results.flatMap(({ keyValues: [state] }, index) => {
+  const results = await reader.ranges(requests.slice(0, maxRangesTogether), options).catch(throwIfUnanswered);
+  const renewals = (results ?? []).flatMap(({ keyValues: [state] }, index) => {
     const { keyValue } = followed[Math.floor(index / later.length)] as RenewedLease;
     const time = state && state.modRevision !== keyValue.modRevision ? renewTime(state) : undefined;
     return time !== undefined && time >= from ? [time] : [];
@@ -80,7 +82,7 @@ async function leasesAt(
   revision: bigint | undefined,
   options: CallOptions,
 ): Promise<readonly RenewedLease[]> {
-  const registries = await knownRegistries(reader).catch(() => registryPrefixes);
+  const registries = (await knownRegistries(reader).catch(throwIfUnanswered)) ?? registryPrefixes;
   // Outside of kube-system and kube-node-lease, any tenant could write a wrong time.
   const ranges = registries
     .slice(0, maxRegistries)

@@ -1,6 +1,6 @@
 import { EtcdscopeError } from '../core/base/errors';
 import { linkJitter } from '../core/etcd/clusterTypes';
-import type { MemberFacts } from '../core/health/healthFacts';
+import type { ClusterFacts, MemberFacts } from '../core/health/healthFacts';
 import { millisecondsText, nameText, shortened } from '../report/messageText';
 
 /** The maximum length that the protocol of the panel accepts. */
@@ -40,7 +40,10 @@ export function isRefused({ endpoint, status }: MemberFacts): boolean {
  * Returns the member that a user has named by its ID, its name or an endpoint.
  * @throws {EtcdscopeError} `operation.badInput` unless that is exactly one.
  */
-export function memberNamed(members: readonly MemberFacts[], text: string): MemberFacts {
+export function memberNamed(
+  { members, memberList }: Pick<ClusterFacts, 'members' | 'memberList'>,
+  text: string,
+): MemberFacts {
   // An ID comes first, because a member can have the ID of a different one as its name.
   const byId = members.filter(({ id }) => memberIdText(id) === text);
   const byName = members.filter(({ name, endpoints }) => name === text || endpoints.some(({ url }) => url === text));
@@ -48,6 +51,9 @@ export function memberNamed(members: readonly MemberFacts[], text: string): Memb
   if (!found && members.some(({ name, isEndpointShared }) => isEndpointShared && name === '')) {
     // A gRPC proxy hides the names.
     throw new EtcdscopeError('operation.badInput', { reason: 'throughProxy' });
+  }
+  if (!found && memberList.problem) {
+    throw new EtcdscopeError('operation.badInput', { reason: 'membersUnknown' });
   }
   if (!found || others.length > 0) {
     throw new EtcdscopeError('operation.badInput', {

@@ -4,7 +4,7 @@
  * from the Leases of Kubernetes (`leaseTimes.ts`).
  */
 
-import { throwIfAborted, throwUnless } from '../core/base/errors';
+import { isUnanswered, throwIfAborted, throwUnless } from '../core/base/errors';
 import type { CallOptions } from '../core/base/keyValue';
 import { currentRevision } from '../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
@@ -26,6 +26,8 @@ const exact = 10_000;
 export interface TimeOptions extends CallOptions {
   /** True if the time is shown with seconds: then a short span is not reduced to its beginning. */
   readonly isExact?: boolean;
+  /** Is called if a time is unknown or less exact because the cluster did not answer. */
+  readonly onUnanswered?: () => void;
 }
 
 /**
@@ -35,9 +37,14 @@ export interface TimeOptions extends CallOptions {
 export function timeOfRevision(
   reader: KeyspaceReader,
   revision: bigint,
-  options: TimeOptions = {},
+  { onUnanswered, ...options }: TimeOptions = {},
 ): Promise<TimeSpan | undefined> {
-  return readTime(reader, revision, options).catch(() => reader.clock?.timeOf(revision));
+  return readTime(reader, revision, options).catch(error => {
+    if (isUnanswered(error)) {
+      onUnanswered?.();
+    }
+    return reader.clock?.timeOf(revision);
+  });
 }
 
 /**

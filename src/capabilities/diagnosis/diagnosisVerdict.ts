@@ -1,6 +1,7 @@
 /** Decides the headline of a diagnosis, and whether it ends a script with a failure. */
 
 import * as l10n from '@vscode/l10n';
+import { presentItems } from '../../core/base/collections';
 import { areCompared, type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { second } from '../../core/diagnosis/evidence';
@@ -76,7 +77,8 @@ export function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffe
   const { cluster, causes, consequences } = diagnosis;
   const [cause] = causes;
   const symptom = worstSymptom(diagnosis);
-  const state = quorumText(diagnosis);
+  const listGap = l10n.t('The member list could not be read, so members can be missing here.');
+  const state = presentItems([quorumText(diagnosis) || undefined, lacksMemberList(cluster) && listGap]).join(' ');
   if (interruption) {
     return { level: 'bad', sentence: interruption, detail: state };
   }
@@ -113,6 +115,11 @@ export function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffe
     : faultlessVerdict(diagnosis, state);
 }
 
+/** Returns true if members have answered, but none with the list of all members. */
+function lacksMemberList({ main, members }: Cluster): boolean {
+  return !main && members.some(({ answer }) => answer);
+}
+
 /** Says what was not seen, and is green only if that is nothing. */
 function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   const { cluster, unread, remarks } = diagnosis;
@@ -128,7 +135,8 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   const knowsAlarms =
     main !== undefined || members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
   const isCompared = !main || main.members.length === 1 || areCompared(cluster, members);
-  const isAllSeen = isCompared && isAnySeen && unseen.length === 0 && isAllRead && knowsAlarms && hasAllAnswers;
+  const areAllMembersSeen = isAnySeen && unseen.length === 0 && hasAllAnswers && !lacksMemberList(cluster);
+  const isAllSeen = areAllMembersSeen && isCompared && isAllRead && knowsAlarms;
   const detail = [
     state,
     syncText(cluster),

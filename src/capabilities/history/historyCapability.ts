@@ -153,7 +153,9 @@ export async function readHistory(source: Source, input: HistoryInput, context: 
     }
   }
   correctOrigins(source, all);
-  await readTimes(source.reader, rows.items, signal, !isForTab);
+  if (!(await readTimes(source.reader, rows.items, signal, !isForTab))) {
+    notes.push(l10n.t('Some times could not be read, because the cluster did not answer.'));
+  }
   await readUsers(rows.items, source.etcdPrefixes, context);
   const items = rows.items.map(row => {
     const { type, modRevision: revision, version, lease, isLikely: isEstimate = false } = row.written;

@@ -15,6 +15,7 @@ const maxRows = 20;
 
 /**
  * Estimates the times of rows whose values do not record one.
+ * @returns false if the cluster has not answered for some of them.
  * @throws `cancelled`.
  */
 export async function readTimes(
@@ -22,13 +23,17 @@ export async function readTimes(
   rows: readonly RevisionRow[],
   signal: AbortSignal,
   isExact = false,
-): Promise<void> {
+): Promise<boolean> {
   await dropRestoredWriters(reader, rows, signal);
+  let isComplete = true;
+  const onUnanswered = () => {
+    isComplete = false;
+  };
   const isOpen = (row: RevisionRow) => row.connectionId === row.subjectId && recordedTime(row) === undefined;
   const open = rows.filter(isOpen).sort((a, b) => Number(isStatusRow(a)) - Number(isStatusRow(b)));
   for (const row of open.slice(0, maxRows)) {
     throwIfAborted(signal);
-    row.time = await timeOfRevision(reader, row.written.modRevision, { signal, isExact });
+    row.time = await timeOfRevision(reader, row.written.modRevision, { signal, isExact, onUnanswered });
   }
   orderTimes(rows);
   // A write is between its neighbors, whose times can be known.
@@ -38,6 +43,7 @@ export async function readTimes(
     const to = times.slice(Math.max(0, index - maxRows), index).findLast(time => time && !time.isOpenEnded)?.to;
     row.time ??= !times[index] && from !== undefined && to !== undefined && from <= to ? { from, to } : undefined;
   }
+  return isComplete;
 }
 
 /** A restored object has the manager and the time of its first creation, which are not those of the restore. */

@@ -32,6 +32,8 @@ interface FoundLocks {
   readonly source: SourceFacts;
   readonly prefix: string;
   readonly count: number;
+  /** True if the cluster has not returned the lease of a listed client. */
+  readonly lacksLeases: boolean;
   readonly clients: Listed<QueuedClient>;
 }
 
@@ -72,13 +74,19 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
       };
     });
     const revision = await currentRevision(source.reader, { signal });
-    return { source: sourceFacts(source, revision), prefix, count: locks.length, clients: { ...queued, items } };
+    return {
+      source: sourceFacts(source, revision),
+      prefix,
+      count: locks.length,
+      lacksLeases: source.store !== undefined && items.some(({ remainingSeconds }) => remainingSeconds === undefined),
+      clients: { ...queued, items },
+    };
   },
   report: locksView,
   formats: [jsonFormat(l10n.t('the entries of a page'))],
 };
 
-function locksView({ source, prefix, count, clients }: FoundLocks): ReportView {
+function locksView({ source, prefix, count, lacksLeases, clients }: FoundLocks): ReportView {
   const table = buildTable(clients.items, [
     { title: l10n.t('Name'), cell: ({ lock }) => [{ code: keyText(lock) }] },
     { title: l10n.t('Client'), cell: ({ name }) => name },
@@ -96,7 +104,7 @@ function locksView({ source, prefix, count, clients }: FoundLocks): ReportView {
       level: 'information',
       sentence:
         count === 0 ? noLocksText(prefix || source.name) : l10n.t('Locks and elections: {0}', numberText(count)),
-      detail: '',
+      detail: lacksLeases ? l10n.t('Some leases could not be read, so their time left is unknown.') : '',
     },
     sections: count === 0 ? [] : [{ title: l10n.t('Holders and Queues'), text: pageText(clients), table }],
   };

@@ -177,6 +177,10 @@ function describeConnectionState(update: WatchUpdate, configuration: ClusterSour
   return update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
 }
 
+function interruptedText(): string {
+  return l10n.t('The watch was interrupted, so writes can be missing.');
+}
+
 function unfinishedText(): string {
   return l10n.t('Writes can be missing: the watch ended before the member confirmed that it had sent its history.');
 }
@@ -195,6 +199,10 @@ function streamOf(lineOf: (write: Write) => string) {
         isInterrupted = !isInterrupted;
         context.warn?.(isInterrupted ? l10n.t('Reconnecting. {0}', each) : l10n.t('The watch has reconnected.'));
       }
+    }
+    // A person who stops a watch has seen that it was reconnecting. A script with --seconds has not.
+    if (isInterrupted && !context.signal?.aborted) {
+      context.completeness?.omit(interruptedText());
     }
   };
 }
@@ -257,7 +265,7 @@ function watchedReport({ name, seconds, writes, isInterrupted, notes }: Watched)
     verdict: {
       level: isInterrupted ? 'warning' : 'information',
       sentence: l10n.t('Writes received in {seconds} s: {count}', numberTexts({ seconds, count: writes.total })),
-      detail: isInterrupted ? l10n.t('The watch was interrupted, so writes can be missing.') : notes.join(' '),
+      detail: isInterrupted ? interruptedText() : notes.join(' '),
     },
     sections: [
       {

@@ -344,7 +344,7 @@ export interface HealthReport {
   readonly verdict: CheckStatus;
   /** The same for each area that was evaluated. */
   readonly verdicts: { readonly [Area in HealthArea]?: CheckStatus };
-  /** The checks without a result that a cluster must pass to be called healthy. */
+  /** The checks without a result that a cluster must pass to be called healthy, and those whose call has failed. */
   readonly notChecked: readonly CheckId[];
   readonly counts: Readonly<Record<CheckStatus, number>>;
   /**
@@ -501,8 +501,16 @@ export function countStatuses(results: readonly { readonly status: CheckStatus }
   return counts;
 }
 
-function lacksProof({ id, status }: HealthCheck): boolean {
-  return status === 'unknown' && findCheck(id).provesHealth;
+/** A check that fails with one of these was asked in vain, unlike one that has too little data to judge. */
+const failedCalls: readonly unknown[] = [
+  'call.timeout',
+  'call.failed',
+  'cluster.tooManyRequests',
+  'auth.permissionDenied',
+];
+
+function lacksProof({ id, status, problem }: HealthCheck): boolean {
+  return status === 'unknown' && (findCheck(id).provesHealth || failedCalls.includes(problem?.code));
 }
 
 function decideVerdict(results: readonly HealthCheck[]): CheckStatus {

@@ -167,8 +167,10 @@ export async function authenticationFacts(
   if (asked.value) {
     return known({ isEnabled: asked.value.isEnabled });
   }
-  // Only a cluster with authentication enabled rejects requests with these codes.
-  if (/^auth\./.test(asked.problem.code)) {
+  // Only a cluster with authentication enabled rejects requests with these codes. But it asks a client without a
+  // certificate for a user name, so a denial then comes from a proxy.
+  const isDeniedByProxy = asked.problem.code === 'auth.permissionDenied' && !memberAccess.hasClientCertificate;
+  if (/^auth\./.test(asked.problem.code) && !isDeniedByProxy) {
     return known({ isEnabled: true });
   }
   // Members before 3.5 do not report it. But clients with neither password nor certificate can read only if it is

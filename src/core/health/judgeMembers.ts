@@ -230,6 +230,8 @@ export interface WrittenKeys {
 export interface ClusterLoad {
   readonly members: readonly MemberLoad[];
   readonly written: Fact<WrittenKeys>;
+  /** Set if the member list is unknown, so that `members` has only those of the connection's endpoints. */
+  readonly listProblem?: Problem | undefined;
 }
 
 interface Reading {
@@ -244,7 +246,7 @@ const timeoutMilliseconds = 5000;
  * @throws {EtcdscopeError} `cancelled`; `call.unsupported` for kine.
  */
 export async function beginLoad(store: EtcdReader, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
-  const { members } = await collectMembers(store, { signal, isBrief: true });
+  const { members, memberList } = await collectMembers(store, { signal, isBrief: true });
   const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
   const from = await settleAsFact(currentRevision(store, { signal }));
   const first = await readAll();
@@ -258,6 +260,7 @@ export async function beginLoad(store: EtcdReader, signal?: AbortSignal): Promis
         load: between(first[index] as Fact<Reading>, second[index] as Fact<Reading>),
       })),
       written,
+      listProblem: memberList.problem,
     };
   };
 }

@@ -14,7 +14,10 @@ export interface DamagedCluster {
   readonly hasDifferentData?: boolean;
   /** True if the snapshot is of a different Kubernetes cluster. */
   readonly isOther: boolean;
-  readonly members: readonly SnapshotMember[];
+  /** True if the cluster did not answer the reads that would show that. */
+  readonly isUncompared?: boolean;
+  /** Undefined if no member has returned the list. The members in the snapshot are used then. */
+  readonly members: readonly SnapshotMember[] | undefined;
   /** The oldest minor release of etcd that a member runs, such as `3.6`. */
   readonly release?: string | undefined;
 }

@@ -5,6 +5,7 @@ import { EtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/collectMembers';
+import { settleAsFact } from '../../../core/health/healthFacts';
 import { hasAlarm, highestOf } from '../../../core/health/memberState';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { systems } from '../../../core/nodes/nodeProfile';
@@ -67,7 +68,7 @@ export const restoreGuideCapability: Capability<
       { system, dataDirectory, gone, cluster },
       { signal, onProgress: progress },
     );
-    const names = (cluster ?? plan.description).members.map(labelMember);
+    const names = (cluster?.members ?? plan.description.members).map(labelMember);
     const unknown = gone?.find(name => !names.includes(name));
     if (unknown !== undefined) {
       throw new EtcdscopeError('operation.badInput', {
@@ -175,13 +176,15 @@ async function examineCluster(
 ): Promise<DamagedCluster> {
   const { configuration, store } = cluster;
   const facts = await collectMembers(store, { signal, isBrief: true });
+  const isOther = await settleAsFact(areDifferentClusters(snapshot, cluster));
   return {
     name: configuration.name,
     revision: highestOf(facts.members, ({ header }) => header.revision),
     hasQuorum: facts.quorum?.isProven ?? false,
     hasDifferentData: hasAlarm(facts, 'CORRUPT'),
-    isOther: await areDifferentClusters(snapshot, cluster),
-    members: facts.members.map(({ id, name, peerUrls, clientUrls, isLearner }) => ({
+    isOther: isOther.value === true,
+    isUncompared: isOther.problem !== undefined,
+    members: facts.memberList.value?.map(({ id, name, peerUrls, clientUrls, isLearner }) => ({
       id,
       name,
       peerUrls,

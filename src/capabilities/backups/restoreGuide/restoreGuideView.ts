@@ -39,7 +39,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
       cluster && l10n.t("for '{name}'", { name: cluster.name }),
     ]),
     ...(untried && { notice: [untried] }),
-    verdict: obstacleVerdict(plan) ?? verdict(plan),
+    verdict: withUnanswered(obstacleVerdict(plan) ?? verdict(plan), plan),
     sections: presentItems([
       lossSection(plan),
       description.isAuthEnabled && authSection(),
@@ -179,6 +179,19 @@ function authSection(): ReportSection {
       ),
     ),
   };
+}
+
+/** Adds what the cluster was asked in vain, because the plan then relies on the snapshot alone. */
+function withUnanswered(decided: ReportView['verdict'], { cluster }: ClusterRestoreGuide): ReportView['verdict'] {
+  if (!cluster) {
+    return decided;
+  }
+  const gaps = presentItems([
+    !cluster.members && l10n.t('The member list could not be read, so the plan has the members of the snapshot.'),
+    !cluster.hasQuorum && l10n.t("A quorum of '{name}' could not be confirmed from here.", { name: cluster.name }),
+    cluster.isUncompared && l10n.t('Not checked: whether the snapshot is of this cluster.'),
+  ]);
+  return { ...decided, detail: [decided.detail, ...gaps].join(' ') };
 }
 
 function verdict({ cluster, isCertain, system, hasKubernetes }: ClusterRestoreGuide): ReportView['verdict'] {

@@ -50,16 +50,12 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
     const facts = await membersToSaveFrom(source.store, signal);
     const sources = snapshotSources(facts);
     const isOwn = (each: MemberFacts) => each.endpoint !== undefined && !each.isEndpointShared;
-    if (
-      named !== undefined &&
-      hasSharedEndpoint(facts) &&
-      !(facts.quorum && isOwn(memberNamed(facts.members, named)))
-    ) {
+    if (named !== undefined && hasSharedEndpoint(facts) && !(facts.quorum && isOwn(memberNamed(facts, named)))) {
       throw new EtcdscopeError('operation.badInput', { reason: 'sharedEndpoint', member: nameText(named) });
     }
-    const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts.members, named));
+    const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts, named));
     if (!member) {
-      const reason = needsOwnHost(memberNamed(facts.members, named ?? '')) ? 'memberOnOwnNode' : 'silentMember';
+      const reason = needsOwnHost(memberNamed(facts, named ?? '')) ? 'memberOnOwnNode' : 'silentMember';
       throw new EtcdscopeError('operation.badInput', { reason, member: nameText(named ?? '') });
     }
     const onProgress = ({ share }: { readonly share: number }) => progress?.(share);

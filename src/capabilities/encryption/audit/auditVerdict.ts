@@ -229,7 +229,7 @@ function notCheckedTexts({ total, plaintext: plain, earlier }: AuditReport): rea
     ]);
   }
   return presentItems([
-    !earlier.isConfirmed && l10n.t('This version of etcd cannot confirm that all older revisions were read.'),
+    !earlier.isConfirmed && l10n.t('It could not be confirmed that all older revisions were read.'),
     describeFreePageCheck(earlier),
   ]);
 }

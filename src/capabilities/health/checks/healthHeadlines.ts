@@ -8,10 +8,14 @@ import { presentItems } from '../../../core/base/collections';
 import { alwaysThreatensService, areaOfCheck, countStatuses } from '../../../core/health/checkHealth';
 import type { HealthArea } from '../../../core/health/checkResult';
 import { isProblem } from '../../../core/health/checkResult';
+import { firstNames } from '../../../report/messageText';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import type { HealthResult } from './healthOutcome';
 import { countsText, verdictReasons } from './healthVerdict';
 import type { CheckView } from './healthView';
+
+/** The others are counted, and listed below the headline. */
+const maxNamedChecks = 5;
 
 /**
  * Returns the headline of each area that was evaluated, the more urgent one first.
@@ -38,7 +42,7 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
     : l10n.t('No key was ever written to this cluster. If it should have data, check --data-dir.');
   const detail = presentItems([
     isNew && emptyText,
-    names.length > 0 && l10n.t('Not checked: {names}.', { names: names.join(', ') }),
+    names.length > 0 && l10n.t('Not checked: {names}.', { names: firstNames(names, maxNamedChecks) }),
     // A gateway that is off can be intended, or be the reason for this check.
     ...views
       .filter(

@@ -24,10 +24,13 @@ export interface Load {
   readonly gaps: readonly string[];
 }
 
-export function loadOf(configuration: ConnectionConfiguration, { members, written }: ClusterLoad): Load {
+export function loadOf(configuration: ConnectionConfiguration, { members, written, listProblem }: ClusterLoad): Load {
   const reason = (problem: Problem) => problemText(problem, { connections: { all: [{ configuration }] } }).sentence;
   const measured: LoadedMember[] = [];
   const gaps: string[] = [];
+  if (listProblem) {
+    gaps.push(l10n.t('The member list is unknown, so other members were not measured. {0}', reason(listProblem)));
+  }
   for (const { member, load } of members) {
     const name = memberName(member);
     if (load.problem) {
@@ -73,6 +76,8 @@ function decideVerdict({ members, gaps }: Load): Verdict {
         })
       : l10n.t('No requests were counted'),
     detail: presentItems([
+      gaps.length > 0 &&
+        l10n.t('Not everything could be measured, so the load can be higher. The gaps are listed below.'),
       l10n.t('{member} sends the most to clients: {rate}.', {
         member: sender.name,
         rate: byteRate(sender.sentBytes, sender),

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import { collectMembers } from '../../../core/health/collectMembers';
-import { type ClusterFacts, type HealthFacts, type MemberFacts, settleAsFact } from '../../../core/health/healthFacts';
+import { type ClusterFacts, type HealthFacts, type ClusterFacts, settleAsFact } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetesFacts';
 import type { MemberChange } from '../../../core/operations/plan';
 import { type MemberPlan, planMemberChange } from '../../../core/operations/planMembers';
@@ -48,7 +48,7 @@ function memberCapability<Input>(
       const facts = await collectChangeFacts(source.store, signal);
       const plan = planMemberChange(
         facts,
-        changeOf(given, member => resolveMemberId(facts.members, member)),
+        changeOf(given, member => resolveMemberId(facts, member)),
       );
       return changeOfPlan(source, { plan, takenAt: facts.takenAt }, memberChangeTexts);
     },
@@ -60,8 +60,8 @@ function memberCapability<Input>(
  * it, so that the plan says why, or continues after the member was removed.
  * @throws EtcdscopeError as `memberNamed` does.
  */
-function resolveMemberId(members: readonly MemberFacts[], text: string): bigint {
-  return /^0x[\da-f]{1,16}$/.test(text) ? BigInt(text) : memberNamed(members, text).id;
+function resolveMemberId(facts: ClusterFacts, text: string): bigint {
+  return /^0x[\da-f]{1,16}$/.test(text) ? BigInt(text) : memberNamed(facts, text).id;
 }
 
 const member = argument(required(field.text(l10n.t('The name, ID or endpoint of the member.'))));

@@ -89,8 +89,14 @@ export function possibleLeaders({ leader, members }: ClusterFacts): readonly Mem
 
 function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): ChosenSteps {
   requireOwnEndpoints(facts);
-  const { leader } = facts;
+  const { leader, memberList, members } = facts;
   if (leader === undefined || !to) {
+    if (memberList.problem) {
+      throw new EtcdscopeError('operation.badInput', { reason: 'membersUnknown' });
+    }
+    if (members.some(({ isLearner, status }) => !isLearner && status.problem)) {
+      throw new EtcdscopeError('operation.badInput', { reason: 'statusUnknown' });
+    }
     return l10n.t('There is no other member that could take over.');
   }
   if (to.isLearner) {
@@ -113,6 +119,9 @@ function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): 
 
 function disarmSteps({ members }: ClusterFacts): ChosenSteps {
   const full = members.flatMap(({ alarms }) => alarms).filter(({ type }) => type === 'NOSPACE');
+  if (full.length === 0 && members.every(({ status }) => status.problem)) {
+    throw new EtcdscopeError('operation.badInput', { reason: 'statusUnknown' });
+  }
   const steps = [...new Set(full.map(({ memberId }) => memberId))].map(
     (member): PlanStep => ({ kind: 'disarmAlarm', member, alarm: 'NOSPACE' }),
   );
@@ -189,7 +198,7 @@ export const defragmentCapability = planCapability({
   input: inputOf({ member: argument(field.text(l10n.t('The name, ID or endpoint of a member. Without it, all.'))) }),
   run: (source, { member }, { signal }) =>
     chooseSteps(source, l10n.t('Defragment'), signal, facts =>
-      defragmentSteps(facts, member === undefined ? facts.members : [memberNamed(facts.members, member)]),
+      defragmentSteps(facts, member === undefined ? facts.members : [memberNamed(facts, member)]),
     ),
 });
 
@@ -208,6 +217,6 @@ export const moveLeaderCapability = planCapability({
   }),
   run: (source, { member }, { signal }) =>
     chooseSteps(source, l10n.t('Move Leader'), signal, facts =>
-      leaderSteps(facts, member === undefined ? possibleLeaders(facts)[0] : memberNamed(facts.members, member)),
+      leaderSteps(facts, member === undefined ? possibleLeaders(facts)[0] : memberNamed(facts, member)),
     ),
 });

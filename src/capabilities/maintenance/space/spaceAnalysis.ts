@@ -34,6 +34,8 @@ export interface SpaceAnalysis {
   readonly time: string;
   /** Absent for a file and for an earlier revision. */
   readonly database?: DatabaseSpace;
+  /** True for a cluster whose members are unknown, or of which a member has not reported the size of its database. */
+  readonly lacksMembers?: boolean;
   /** What the health check finds about the space of a cluster. */
   readonly concern?: HealthCheck;
   /** The analysis before this one. */

@@ -57,6 +57,7 @@ export const spaceCapability: Capability<
       takenAt,
       time,
       isPartial: isPartlyReadable(source),
+      ...(facts && !store?.isKine && lacksMembers(facts) && { lacksMembers: true }),
       ...(database && { database }),
       ...(concern && { concern }),
     };
@@ -71,6 +72,10 @@ export const spaceCapability: Capability<
     jsonFormat(l10n.t('all numbers'), ({ takenAt, ...analysis }) => ({ ...analysis, time: takenAt })),
   ],
 };
+
+function lacksMembers({ memberList, members }: ClusterFacts): boolean {
+  return memberList.problem !== undefined || members.some(member => spaceOf(member).size === undefined);
+}
 
 /** Returns the space of the member whose database is closest to its quota. Undefined if no member reports it. */
 function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {

@@ -6,7 +6,7 @@ import { bytesText, durationText, nameText, numberText, textLanguage } from '../
 import { shareText } from '../../../report/quantityText';
 import type { ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
-import { goodIfSeen } from '../../../report/verdict';
+import { goodIfSeen, unconfirmed } from '../../../report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { type SpaceAnalysis, timeLeft } from './spaceAnalysis';
 
@@ -17,7 +17,9 @@ const soon = 30 * day;
 
 /** Returns the worst thing that is true about the space. */
 export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
-  const own = ownVerdict(analysis);
+  const measured = ownVerdict(analysis);
+  const gap = l10n.t('Not checked: the database files of members that could not be asked.');
+  const own = analysis.lacksMembers ? unconfirmed({ ...measured, detail: `${gap} ${measured.detail}` }) : measured;
   // A good headline says that nothing is to be done.
   const detail = own.level === 'good' ? own.detail : `${withoutPeriod(own.sentence)}. ${own.detail}`;
   return concernVerdict(analysis.concern, own, detail ?? '');

@@ -75,15 +75,15 @@ export class AccessControl {
     try {
       return await this.call(authStatusMethod, undefined, options).then(
         ({ isEnabled }) => isEnabled,
-        // etcd 3.4 has no AuthStatus. Signing in with an empty name always fails, and the error shows whether
-        // authentication is enabled.
+        // etcd 3.4 has no AuthStatus, and a proxy can deny it. Signing in with an empty name always fails, and the
+        // error shows whether authentication is enabled.
         error =>
-          hasCode(error, 'call.unsupported', 'connection.notEtcd')
+          hasCode(error, 'call.unsupported', 'connection.notEtcd', 'auth.permissionDenied')
             ? this.trySignIn('', '').then(() => true)
             : Promise.reject(error),
       );
     } catch (error) {
-      throwUnless(error, 'auth.notEnabled', 'auth.failed', 'auth.permissionDenied');
+      throwUnless(error, 'auth.notEnabled', 'auth.failed');
       return error.code !== 'auth.notEnabled';
     }
   }

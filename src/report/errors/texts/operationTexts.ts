@@ -76,6 +76,12 @@ export function operationTexts(): ErrorTexts<'operation'> {
         const current = fact('current') ?? '';
         const texts: Readonly<Record<string, string>> = {
           noMember: l10n.t('There is no member {member}. The members are: {members}.', { member, members }),
+          membersUnknown: l10n.t(
+            'No member returned the member list. Try again, or connect as a user who may read it.',
+          ),
+          statusUnknown: l10n.t(
+            'The status of the members could not be read. Try again, or connect as a user with the role root.',
+          ),
           severalMembers: l10n.t('Several members match {member}. Use the ID of one: {members}.', { member, members }),
           silentMember: l10n.t('The member {member} does not answer. Choose a different one.', { member }),
           sharedEndpoint: l10n.t(
