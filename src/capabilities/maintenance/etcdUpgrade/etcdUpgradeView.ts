@@ -112,7 +112,13 @@ function decideVerdict(check: EtcdUpgradeCheck, findings: readonly ReportFinding
     const more = counted(others.length, l10n.t('1 more problem is listed below.'), count =>
       l10n.t('{count} more problems are listed below.', { count }),
     );
-    return { level: 'bad', sentence: worst.title, detail: others.length === 0 ? advice : `${advice} ${more}` };
+    const unasked = check.report.obstacles.find(({ id }) => id === 'unknown');
+    const detail = presentItems([
+      advice,
+      others.length > 0 && more,
+      unasked && `${obstacleFinding(unasked, check.report).title}.`,
+    ]);
+    return { level: 'bad', sentence: worst.title, detail: detail.join(' ') };
   }
   const unknown = check.report.obstacles.find(({ id }) => id === 'unknownRelease');
   if (isFinished(check.report) && warnings === 0) {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
 import type { EtcdReader } from '../../../core/etcd/etcdStore';
 import { collectMembers } from '../../../core/health/collectMembers';
-import { type ClusterFacts, type HealthFacts, type ClusterFacts, settleAsFact } from '../../../core/health/healthFacts';
+import { type ClusterFacts, type HealthFacts, settleAsFact } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetesFacts';
 import type { MemberChange } from '../../../core/operations/plan';
 import { type MemberPlan, planMemberChange } from '../../../core/operations/planMembers';

@@ -90,10 +90,10 @@ export function possibleLeaders({ leader, members }: ClusterFacts): readonly Mem
 function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): ChosenSteps {
   requireOwnEndpoints(facts);
   const { leader, memberList, members } = facts;
+  if (memberList.problem) {
+    throw new EtcdscopeError('operation.badInput', { reason: 'membersUnknown' });
+  }
   if (leader === undefined || !to) {
-    if (memberList.problem) {
-      throw new EtcdscopeError('operation.badInput', { reason: 'membersUnknown' });
-    }
     if (members.some(({ isLearner, status }) => !isLearner && status.problem)) {
       throw new EtcdscopeError('operation.badInput', { reason: 'statusUnknown' });
     }
