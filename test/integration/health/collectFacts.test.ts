@@ -10,7 +10,7 @@ import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHeal
 import { collectMembers, findRevisionGap } from '../../../src/core/health/collectMembers';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
 import { Deadline } from '../../../src/core/health/memberState';
-import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startRefusingProxy, withEtcd } from '../../support/etcd';
+import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startFailingProxy, withEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;
 const rootPassword = 'root-password';
@@ -257,16 +257,17 @@ describe('facts of a health check @oldEtcd', function () {
 
   it('do with what 3.6 lets a user know who is not root', () =>
     withEtcd({}, async ({ etcd, open }) => {
-      const status = '/etcdserverpb.Maintenance/Status';
-      const members = '/etcdserverpb.Cluster/MemberList';
-      for (const refused of [[status], [status, members, '/etcdserverpb.Maintenance/Alarm']]) {
-        const proxy = await startRefusingProxy(etcd.members[0]?.port ?? 0, refused);
+      const status = 'Maintenance/Status';
+      const members = 'Cluster/MemberList';
+      for (const refused of [[status], [status, members, 'Maintenance/Alarm']]) {
+        const proxy = await startFailingProxy(etcd.members[0]?.port);
+        proxy.decide = method => (refused.includes(method) ? 'denied' : undefined);
         try {
-          const store = await open({ endpoints: [`http://127.0.0.1:${proxy.port}`] });
+          const store = await open({ endpoints: [proxy.endpoint] });
           const facts = await collectFacts(store);
           const [member] = facts.members;
           assert.equal(facts.members.length, 1);
-          assert.equal(member?.endpoint, `http://127.0.0.1:${proxy.port}`);
+          assert.equal(member?.endpoint, proxy.endpoint);
           assert.equal(member?.status.problem?.code, 'auth.permissionDenied');
           assert.equal(facts.memberList.problem?.code, refused.includes(members) ? 'auth.permissionDenied' : undefined);
           assert.deepEqual(facts.unmatchedEndpoints, []);
