@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
+import { type DisturbedCluster, startDisturbedCluster } from '../../support/disturbedCluster';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
-import { answering } from '../scriptedDialogs';
-import { closeEditors, uriOf } from '../testCluster';
+import { answering, collectIn, scriptDialogs, skipIfPackaged } from '../scriptedDialogs';
+import { closeEditors, openEditor, type, uriOf } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 describe('a second connection to a protected cluster', () => {
@@ -46,6 +47,101 @@ describe('a second connection to a protected cluster', () => {
       const { dialogs } = await answering(this, [undefined], ask);
       assert.match(dialogs[0]?.detail ?? '', /PRODUCTION: Other/);
       return true;
+    });
+  });
+});
+
+describe('a connection whose cluster cannot be identified', () => {
+  const lateMembers = { method: 'Cluster/MemberList', failure: 'timeout' } as const;
+  let cluster: DisturbedCluster;
+
+  before(async () => {
+    cluster = await startDisturbedCluster();
+  });
+  afterEach(() => cluster.disturb(undefined));
+  after(async () => {
+    await closeEditors();
+    await setConnections(undefined);
+    await cluster?.stop();
+  });
+
+  const app = () => ({ id: 'app', name: 'App', endpoints: cluster.endpoints.slice(0, 1) });
+  const far = { name: 'Far', endpoints: ['http://192.0.2.1:2379'] };
+  const write = async (key: string) => vscode.workspace.fs.writeFile(uriOf(key, 'app'), bytesFromText('written'));
+  const stored = async (key: string) => (await cluster.etcd.etcdctl(['get', key, '--print-value-only'])).trim();
+
+  it('is not written to while it can be read-only', async () => {
+    await setConnections([{ ...far, readOnly: true }, app()]);
+    await untilConnected('app');
+    cluster.disturb(lateMembers);
+    await assert.rejects(write('/a'), /member list is not available.*read-only in 'Far'/);
+    assert.equal(await stored('/a'), '');
+    cluster.disturb(undefined);
+    await write('/a');
+    assert.equal(await stored('/a'), 'written');
+  });
+
+  it('keeps the mark that it had, when a connection is added during an outage', async function () {
+    skipIfPackaged(this);
+    const live = { name: 'Live', endpoints: cluster.endpoints.slice(1, 2), production: true };
+    const prompts: string[] = [];
+    scriptDialogs({ input: async ({ prompt }: vscode.InputBoxOptions) => void prompts.push(prompt ?? '') });
+    await setConnections([live, app()]);
+    await untilConnected('app');
+    await eventually('the mark', async () => assert.rejects(write('/b'), /Canceled/));
+    await cluster.etcd.etcdctl(['del', '/b']);
+    cluster.disturb(lateMembers);
+    await setConnections([live, app(), far]);
+    await assert.rejects(write('/b'), /Canceled/);
+    assert.match(prompts.at(-1) ?? '', /^This is a production connection/);
+    assert.equal(await stored('/b'), '');
+  });
+
+  it('asks for the name before a save, while it can be production', async function () {
+    skipIfPackaged(this);
+    await cluster.etcd.etcdctl(['put', '/c', 'old']);
+    await setConnections([{ ...far, production: true }, app()]);
+    await untilConnected('app');
+    const document = await openEditor(uriOf('/c', 'app'));
+    await type(document, 'new');
+    cluster.disturb(lateMembers);
+    const answers = [undefined, 'Far'];
+    scriptDialogs({ input: async () => answers.shift() });
+    assert.equal(await document.save(), false);
+    assert.equal(await stored('/c'), 'old');
+    assert.equal(await document.save(), true);
+    assert.deepEqual([await stored('/c'), answers], ['new', []]);
+  });
+
+  // Both members have the same cluster ID and the same revisions, as two clusters from the same flags can.
+  describe('because its address was edited', () => {
+    const moveTo = async (index: number) => {
+      await setConnections([{ ...app(), name: `App ${index}`, endpoints: cluster.endpoints.slice(index, index + 1) }]);
+      await untilConnected('app');
+    };
+
+    it('asks before a text is saved that was opened before', async function () {
+      await moveTo(0);
+      await cluster.etcd.etcdctl(['put', '/d', 'old']);
+      const document = await openEditor(uriOf('/d', 'app'));
+      await type(document, 'new');
+      await moveTo(1);
+      const { dialogs } = await answering(this, [undefined], async () => document.save());
+      assert.match(dialogs[0]?.message ?? '', /address of the connection was edited since you opened '\/d'/);
+      assert.equal(await stored('/d'), 'old');
+      await answering(this, ['Overwrite'], async () => document.save());
+      assert.equal(await stored('/d'), 'new');
+    });
+
+    it('does not undo what was written before', async function () {
+      await moveTo(0);
+      await write('/e');
+      await moveTo(2);
+      const errors: string[] = [];
+      scriptDialogs({ error: collectIn(errors) });
+      await answering(this, ['Undo'], async () => vscode.commands.executeCommand(commands.undoLastChange));
+      await eventually('the refusal', () => assert.match(errors.join(), /address of .* was edited/));
+      assert.equal(await stored('/e'), 'written');
     });
   });
 });

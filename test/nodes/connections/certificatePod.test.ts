@@ -69,10 +69,17 @@ describe('the certificates of a real node, with kubectl alone', function () {
     await expectOutput('PATH=$PATH:/share kubectl etcdscope get ns/default --create-pod', worked);
   });
 
-  it('are read once for a change of a production cluster, which connects twice', async () => {
+  it('are read for a production cluster only with its name', async () => {
     const settings = await settingsWith({ production: true });
+    const refused = /No Pod was created.*marked as production.*--create-pod --confirm=lab\s+exit 2$/s;
+    await expectOutput(`${read} --create-pod ${settings}`, refused);
+    await expectOutput(`${read} --create-pod --confirm other ${settings}`, refused);
+    assert.equal(await countCreated(), 0);
     await expectOutput(`etcdscope put /app/a 1 --yes --confirm lab ${source} --create-pod ${settings}`, /exit 0$/);
     assert.equal(await countCreated(), 1);
+    // The deletion of a prefix asks for a different text than the Pod.
+    const deletion = 'etcdscope delete /app/ --prefix --yes --confirm lab --confirm /app/';
+    await expectOutput(`${deletion} ${source} --create-pod ${settings}`, /Deleted.*exit 0$/s);
   });
 
   it('leave the key in no other file or log', async () => {

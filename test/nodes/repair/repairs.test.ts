@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFile } from 'node:fs/promises';
+import { appendFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   allHosts,
@@ -164,6 +164,19 @@ describe('etcdscope repair on real nodes', function () {
     }
     await nodes.on('cp1', whileDown(`sed -i 's/^    - --data-dir/   - --data-dir/' ${manifest}`));
     await repair('--ssh cp1 --yes --all', refused('does not carry out.*On cp1, as root'));
+  });
+
+  it('continues without a member list only after the names of the connections that can protect the cluster', async () => {
+    await nodes.reset(1);
+    const connections = [{ name: 'frozen', endpoints: ['https://192.0.2.1:2379'], readOnly: true }];
+    await writeFile(join(nodes.share, 'settings.json'), JSON.stringify({ 'etcdscope.connections': connections }));
+    await nodes.on('cp1', corruptDatabase);
+    const args = '--ssh cp1 --yes --settings /share/settings.json';
+    await repair(
+      `${args} --confirm cp1`,
+      refused("member list is not available.*read-only in 'frozen'.*--confirm=frozen/cp1"),
+    );
+    await repair(`${args} --confirm frozen/cp1`, repaired);
   });
 
   it('replaces a member and restores a backup under systemd', async () => {

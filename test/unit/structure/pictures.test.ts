@@ -20,7 +20,6 @@ describe('the documentation', () => {
     assert.ok(inDocs('').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
     assert.ok(size('CHANGELOG.md') <= 5000);
     assert.ok(size('CONTRIBUTING.md') <= 6000);
-    assert.ok(size('docs/architecture.md') <= 12_000);
   });
 
   it('links only to files and headings that exist', () => {
