@@ -31,7 +31,7 @@ async function main() {
   );
   if (demo.address) {
     console.log(`VS Code with etcdscope is ready at ${demo.address}`);
-    openInBrowser(demo.address);
+    openInBrowser(demo.startPage);
   } else {
     console.log('VS Code with etcdscope opens in a window of its own.');
   }
@@ -88,8 +88,8 @@ async function step(title, work) {
 }
 
 /** Best effort: the address stands in the terminal, too. */
-function openInBrowser(address) {
-  const [command, ...args] = browserCommand(address) ?? [];
+function openInBrowser(file) {
+  const [command, ...args] = browserCommand(file) ?? [];
   if (command) {
     const child = spawn(command, args, { stdio: 'ignore', detached: true });
     child.on('error', () => {});
@@ -97,15 +97,15 @@ function openInBrowser(address) {
   }
 }
 
-function browserCommand(address) {
+function browserCommand(file) {
   if (process.platform === 'darwin') {
-    return ['open', address];
+    return ['open', file];
   }
   if (process.platform === 'win32') {
-    return ['cmd', '/c', 'start', '', address];
+    return ['cmd', '/c', 'start', '', file];
   }
   // Without a display, xdg-open would start a browser in this very terminal.
-  return process.env.DISPLAY || process.env.WAYLAND_DISPLAY ? ['xdg-open', address] : undefined;
+  return process.env.DISPLAY || process.env.WAYLAND_DISPLAY ? ['xdg-open', file] : undefined;
 }
 
 try {

@@ -21,6 +21,11 @@ export interface DemoPlace {
 export interface DemoWindow {
   /** The address of a server to open in a browser; the desktop has opened its window itself. */
   readonly address?: string;
+  /**
+   * A private file that leads a browser to the address. The address has the connection token, so it must not become
+   * an argument of the browser, which every user of the machine can read.
+   */
+  readonly startPage?: string;
   stop(): Promise<void>;
 }
 
@@ -71,5 +76,9 @@ export async function openServer(place: DemoPlace): Promise<DemoWindow> {
     settings,
     folder,
   });
-  return { address: server.url, stop: () => server.stop() };
+  const startPage = join(place.directory, 'start.html');
+  await writeFile(startPage, `<!DOCTYPE html><meta http-equiv="refresh" content="0; url=${server.url}">`, {
+    mode: 0o600,
+  });
+  return { address: server.url, startPage, stop: () => server.stop() };
 }

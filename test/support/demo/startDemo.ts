@@ -18,6 +18,8 @@ export interface Demo {
   readonly cluster: { readonly version: string; readonly endpoint: string } | { readonly problem: string };
   /** Where to open the window, unless it is the desktop's. */
   readonly address?: string;
+  /** The file with which to start a browser: see {@link DemoWindow.startPage}. */
+  readonly startPage?: string;
   /** Ends all that was started and removes what it wrote. */
   stop(): Promise<void>;
 }
@@ -59,7 +61,7 @@ export async function startDemo(step: Step): Promise<Demo> {
     return {
       cluster: 'stop' in etcd ? { version: etcd.binaries.version, endpoint: etcd.endpoints[0] ?? '' } : etcd,
       stop,
-      ...(window.address && { address: window.address }),
+      ...(window.address && { address: window.address, startPage: window.startPage }),
     };
   } catch (error) {
     await stop();

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -41,7 +42,7 @@ export interface VscodeServerOptions {
   readonly settings?: Readonly<Record<string, unknown>>;
   /** The folder that a window opens whose address names none. */
   readonly folder?: string;
-  /** Lets a window be driven by `payload`; off for people. */
+  /** Lets a window be driven by `payload`, without a connection token; off for people. */
   readonly automation?: boolean;
   /** Keeps the chat under automation. It follows every editor, which takes about a fifth of the browser's time. */
   readonly hasChat?: boolean;
@@ -63,6 +64,7 @@ export interface WindowOptions {
 
 export interface VscodeServer {
   readonly port: number;
+  /** Contains the connection token, if the server has one. */
   readonly url: string;
   /** The address of a window. */
   windowUrl(options: WindowOptions): string;
@@ -74,13 +76,14 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
   const { directory, node } = await installVscodeServer();
   await writeSettings(options);
   await mkdir(options.extensionsDirectory, { recursive: true });
+  const token = options.automation ? undefined : await createToken(options.serverDataDirectory);
   const child = spawn(
     node,
     presentItems([
       join(directory, 'out/server-main.js'),
       '--host=127.0.0.1',
       `--port=${options.port ?? 0}`,
-      '--without-connection-token',
+      token ? `--connection-token-file=${token.file}` : '--without-connection-token',
       '--accept-server-license-terms',
       !options.isRestricted && '--disable-workspace-trust',
       '--telemetry-level=off',
@@ -99,7 +102,7 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
     const authority = `127.0.0.1:${port}`;
     return {
       port,
-      url: `http://${authority}/`,
+      url: token ? `http://${authority}/?tkn=${token.value}` : `http://${authority}/`,
       windowUrl: window => windowUrl(authority, window),
       stop: () => stopProcess(child),
     };
@@ -107,6 +110,16 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
     await stopProcess(child);
     throw error;
   }
+}
+
+/**
+ * Whoever reaches the server can read the files of its user. The token is passed in a private file, because every user
+ * of the machine can read the arguments of a process.
+ */
+async function createToken(directory: string): Promise<{ readonly value: string; readonly file: string }> {
+  const token = { value: randomBytes(24).toString('hex'), file: join(directory, 'connection-token') };
+  await writeFile(token.file, token.value, { mode: 0o600, flag: 'wx' });
+  return token;
 }
 
 async function automationArguments(installation: string, options: VscodeServerOptions): Promise<string[]> {
