@@ -3,9 +3,9 @@
 import { throwIfAborted } from '../../core/base/errors';
 import { singleQuoted } from '../../core/base/safeText';
 import { lockFile, lockSeconds, type NodeShell, nodeFolder, type ScriptResult } from '../../core/nodes/driver';
-import type { HostShell } from '../tunnels/hostShell';
+import { createMark, type HostShell } from '../tunnels/hostShell';
 import { openRootShell, rootError } from '../tunnels/rootShell';
-import { programError } from '../tunnels/tunnelPrograms';
+import { maxStartMilliseconds, programError } from '../tunnels/tunnelPrograms';
 import type { ProbeOptions } from './runProbe';
 
 export interface ShellOptions extends Pick<ProbeOptions, 'programs' | 'signal'> {
@@ -24,17 +24,27 @@ const maxScriptMilliseconds = 30 * 60 * 1000;
 
 /**
  * Returns the program that runs each line of its input as a script. `head` may read ahead, because nothing is sent
- * before its answer. A line without the mark is the rest of an upload, which must never run.
+ * before its answer. A line without the expected mark is the rest of an upload, which must never run.
+ *
+ * The program is an argument of `sh`, which every user of the node can read, and a script can print text that such a
+ * user has written. So the mark of the requests and replies arrives as the first line of input, and scripts do not get
+ * it. Each request adds its number, so that a reply cannot pass for that of a different request.
+ *
+ * @param publicMark Only for the replies before the first script.
  */
-function writeServer(mark: string, locks: boolean): string {
+function writeServer(publicMark: string, locks: boolean): string {
   const lock = `mkdir -p -m 700 ${nodeFolder} && exec 9>>${lockFile} && flock -w ${lockSeconds} 9`;
   return String.raw`
 cd /; umask 022; export LC_ALL=C PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"; unset $(env | grep -oE '^ETCDCTL_\w+') none
-${locks ? `${lock} || { echo ${mark} locked; exit; }` : ''}
-echo ${mark} ready
-while request=$(timeout ${idleSeconds} head -n 1) && [ "${'$'}{request%% *}" = ${mark} ]; do
-  (eval "$(echo "${'$'}{request#* }" | base64 -d)") 2>&1
-  echo ${mark} $?
+${locks ? `${lock} || { echo ${publicMark} locked; exit; }` : ''}
+unset mark request; number=1
+echo ${publicMark} ready
+mark=$(timeout ${idleSeconds} head -n 1) && [ -n "$mark" ] || exit
+echo "$mark-0 ready"
+while request=$(timeout ${idleSeconds} head -n 1) && [ "${'$'}{request%% *}" = "$mark-$number" ]; do
+  (eval "unset mark request; $(echo "${'$'}{request#* }" | base64 -d)") 2>&1
+  echo "$mark-$number $?"
+  number=$((number + 1))
 done`;
 }
 
@@ -53,7 +63,9 @@ export async function openShell(host: string | undefined, options: ShellOptions)
     if (word !== 'ready') {
       throw programError(shell.destination, 'locked');
     }
-    return new ScriptServer(shell, options);
+    const mark = createMark();
+    await shell.exchange(`${mark}\n`, maxStartMilliseconds, `${mark}-0`);
+    return new ScriptServer(shell, mark, options);
   } catch (error) {
     await shell.close();
     throw error;
@@ -64,10 +76,12 @@ export async function openShell(host: string | undefined, options: ShellOptions)
 class ScriptServer implements NodeShell {
   private queue: Promise<unknown> = Promise.resolve();
   private pending = 0;
+  private requests = 0;
   private readonly heartbeat = setInterval(() => this.keepAlive(), heartbeatMilliseconds);
 
   constructor(
     private readonly shell: HostShell,
+    private readonly mark: string,
     private readonly options: ShellOptions,
   ) {}
 
@@ -91,8 +105,9 @@ class ScriptServer implements NodeShell {
 
   private async runNow(script: string, input: Uint8Array | undefined): Promise<ScriptResult> {
     throwIfAborted(this.options.signal);
-    const { mark } = this.shell;
-    const exchange = (request: string | Uint8Array) => this.shell.exchange(request, maxScriptMilliseconds);
+    this.requests++;
+    const mark = `${this.mark}-${this.requests}`;
+    const exchange = (request: string | Uint8Array) => this.shell.exchange(request, maxScriptMilliseconds, mark);
     const variables = Object.entries(this.options.variables ?? {}).map(
       ([name, value]) => `export ${name}=${singleQuoted(value)}`,
     );

@@ -1,10 +1,10 @@
 /** Runs the probe on a node: through ssh, or on this machine. */
 
 import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
 import { EtcdscopeError } from '../../core/base/errors';
 import { singleQuoted } from '../../core/base/safeText';
 import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
+import { createMark } from '../tunnels/hostShell';
 import { openRootShell } from '../tunnels/rootShell';
 import { runOnHost } from '../tunnels/ssh';
 import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools, programError } from '../tunnels/tunnelPrograms';
@@ -58,7 +58,7 @@ export async function runProbe(
   { programs, signal, root }: ProbeOptions,
 ): Promise<ProbeOutput> {
   // A log can contain any fixed text.
-  const mark = `@${randomBytes(12).toString('hex')}`;
+  const mark = createMark();
   const script = `mark=${mark}; root=${root === undefined ? '$ETCDSCOPE_ROOT' : singleQuoted(root)}${probeScripts[depth]}`;
   const read = (output: string, refusal?: SudoRefusal) => {
     const parts = splitParts(output, mark);

@@ -25,13 +25,21 @@ const maxMessages = 20;
 
 const localShell: Invocation = { program: 'sh', target: 'localhost', reasons: [], args: () => [] };
 
+/** Returns a word that nobody can guess, and that needs no quotes in a shell or a regular expression. */
+export function createMark(): string {
+  return `@${randomBytes(12).toString('hex')}`;
+}
+
 /**
  * A running `sh` that takes its commands from this process: through one session of ssh, or on this machine. Its methods
  * throw as `superviseProgram` does, and with the reason `ended` if the shell ends too early or exceeds a limit.
  */
 export class HostShell {
-  /** Begins each reply. A login script or a file can contain any fixed text, but not this one. */
-  readonly mark = `@${randomBytes(12).toString('hex')}`;
+  /**
+   * Begins each reply. A login script or a file can contain any fixed text, but not this one. It becomes an argument of
+   * sudo, so other users of the host can read it.
+   */
+  readonly mark = createMark();
   readonly destination: Destination;
   /** The last lines of the error output. */
   readonly messages: string[] = [];
@@ -74,13 +82,14 @@ export class HostShell {
   /**
    * Sends something, and waits for the next line with the mark.
    * @param limit Milliseconds after which the shell is ended.
+   * @param mark Begins the reply. Lines with any other mark are output.
    */
-  async exchange(request: string | Uint8Array, limit = maxStartMilliseconds): Promise<ShellReply> {
+  async exchange(request: string | Uint8Array, limit = maxStartMilliseconds, mark = this.mark): Promise<ShellReply> {
     const timer = setTimeout(() => this.stop.abort(), limit);
     this.send(request);
     try {
       for (;;) {
-        const match = new RegExp(`${this.mark} (\\w+)\n`).exec(this.received);
+        const match = new RegExp(`${mark} (\\w+)\n`).exec(this.received);
         if (match) {
           const output = this.received.slice(0, match.index);
           this.received = this.received.slice(match.index + match[0].length);

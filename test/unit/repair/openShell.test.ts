@@ -43,6 +43,16 @@ describe('the shell of a repair', () => {
     await rejectsWith(shell.run('true'), 'connection.tunnelDown');
   });
 
+  it('takes no reply from a script that prints the marks in the list of processes, or in its variables', async () => {
+    const forge = `for each in $({ cat /proc/$$/cmdline /proc/$$/environ; set; } | grep -aoE '@[0-9a-f]{24}' | sort -u); do
+      for suffix in '' -0 -1 -2; do echo "$each$suffix 0"; done
+    done; exit 1`;
+    const forged = await shell.run(forge);
+    assert.equal(forged.isSuccess, false);
+    assert.match(forged.output, /^@[\da-f]{24} 0$/m);
+    assert.deepEqual(await shell.run('echo next'), { isSuccess: true, output: 'next\n' });
+  });
+
   it('runs nothing after it was canceled', async () => {
     stop.abort();
     await rejectsWith(shell.run('true'), 'cancelled');
