@@ -191,6 +191,7 @@ export type CertificateFlaw =
   | 'criticalExtension'
   | 'weakSignature'
   | 'weakKey'
+  | 'tooManyCertificates'
   | 'notForServers'
   | 'notAuthority'
   | 'cannotSign'

@@ -3,9 +3,9 @@
 import { constants, type X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
-import type { EtcdscopeError } from '../base/errors';
+import { EtcdscopeError } from '../base/errors';
 import { addressOf, type Target } from './endpoint';
-import { findDistrust } from './internal/tls/verifyServer';
+import { findDistrust, maxSentCertificates } from './internal/tls/verifyServer';
 import type { TlsMaterial } from './internal/tlsMaterial';
 
 export interface TlsConnection {
@@ -108,10 +108,29 @@ export function checkServer(socket: TLSSocket, { target, tls }: TlsConnection): 
   return findDistrust(readSentCertificates(socket), expected);
 }
 
-const sentCertificates = new WeakMap<TLSSocket, readonly X509Certificate[]>();
-const maxSentCertificates = 20;
+/**
+ * Returns the error for a handshake that the TLS library has ended, because the key usage of the server's certificate
+ * lacks digitalSignature. Go ignores that usage, and neither library has a switch for it. Undefined for other errors.
+ */
+export function explainKeyUsage(target: Target, cause: NodeJS.ErrnoException | undefined): EtcdscopeError | undefined {
+  // If a request is waiting to be written, the code is EPROTO, and only the message has the reason.
+  const words = `${cause?.code} ${cause?.message}`;
+  const problem = (reason: string) =>
+    new EtcdscopeError('tls.invalidCertificate', { endpoint: target.url, reason }, { cause });
+  // BoringSSL requires the usage with TLS 1.3 (ssl/tls13_both.cc).
+  if (words.includes('KEY_USAGE_BIT_INCORRECT')) {
+    return problem('noDigitalSignature');
+  }
+  // OpenSSL requires it with TLS 1.2, unless the key is RSA (ssl/ssl_lib.c, ssl_check_srvr_ecc_cert_and_alg).
+  return /ecc.cert.not.for.signing/i.test(words) ? problem('noDigitalSignatureWithTls12') : undefined;
+}
 
-/** Returns the certificates of the handshake, with that of the server first. */
+const sentCertificates = new WeakMap<TLSSocket, readonly X509Certificate[]>();
+
+/**
+ * Returns the certificates of the handshake, with that of the server first. If there are too many, it returns one more
+ * than the limit.
+ */
 export function readSentCertificates(socket: TLSSocket): readonly X509Certificate[] {
   // Node returns them only once.
   const known = sentCertificates.get(socket);
@@ -121,7 +140,7 @@ export function readSentCertificates(socket: TLSSocket): readonly X509Certificat
   const sent: X509Certificate[] = [];
   // In spite of its name, `issuerCertificate` is the next one that the server has sent.
   let next = socket.getPeerX509Certificate();
-  while (next && sent.length < maxSentCertificates) {
+  while (next && sent.length <= maxSentCertificates) {
     sent.push(next);
     next = next.issuerCertificate;
   }

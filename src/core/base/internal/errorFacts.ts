@@ -141,7 +141,7 @@ export interface FactsByCode {
   'tls.expired': 'issuer' | 'subject' | 'validFrom' | 'validTo';
   'tls.notYetValid': 'issuer' | 'subject' | 'validFrom' | 'validTo';
   'tls.wrongHost': 'host' | 'issuer' | 'names' | 'subject' | 'validFrom' | 'validTo';
-  'tls.invalidCertificate': 'issuer' | 'subject' | 'validFrom' | 'validTo';
+  'tls.invalidCertificate': 'limit' | 'issuer' | 'subject' | 'validFrom' | 'validTo';
   'tls.clientCertificateRequired': 'alert';
   'tls.clientCertificateRejected': 'alert' | 'expiredAt' | 'issuer' | 'validFrom';
   'tls.badCertificateFile': 'field';

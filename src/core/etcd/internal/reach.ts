@@ -9,7 +9,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { onAbort } from '../../base/concurrency';
 import { type ErrorFacts, EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
-import { checkServer, connectUnverified } from '../connectTls';
+import { checkServer, connectUnverified, explainKeyUsage } from '../connectTls';
 import { addressOf, type Target } from '../endpoint';
 import { isApiServer, type ReachOptions } from './apiServer';
 import { findClientFlaws } from './tls/clientFlaws';
@@ -85,9 +85,9 @@ async function diagnose(
   if (alert !== undefined) {
     return alertProblem(endpoint, tls, alert, answer.error);
   }
-  if (answer.error?.code === 'ERR_SSL_KEY_USAGE_BIT_INCORRECT') {
-    // Only BoringSSL requires this bit, and it has no switch for it (ssl/tls13_both.cc).
-    return problem('tls.invalidCertificate', { reason: 'noDigitalSignature' });
+  const keyUsageProblem = explainKeyUsage(endpoint, answer.error);
+  if (keyUsageProblem) {
+    return keyUsageProblem;
   }
   if (tls.certificate && answer.stage === 'http2' && endpoint.isSecure && !answer.bytes?.length) {
     // etcd does this for a revoked certificate, and for all if it cannot read its revocation list
@@ -201,7 +201,7 @@ export function explainRefusal(
     return error;
   }
   const alert = alertOf(error);
-  return alert === undefined ? undefined : alertProblem(endpoint, tls, alert, error);
+  return alert === undefined ? explainKeyUsage(endpoint, error) : alertProblem(endpoint, tls, alert, error);
 }
 
 /** Returns the TLS alert that the server sent, as named in the error codes of OpenSSL and BoringSSL. */

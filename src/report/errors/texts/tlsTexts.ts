@@ -162,10 +162,16 @@ function explainUnknownAuthority({ cluster, caFile, fact }: ErrorSubject<'field'
 function explainInvalidCertificate({
   cluster,
   fact,
-}: ErrorSubject<'reason' | 'subject' | 'validFrom' | 'validTo'>): string {
+}: ErrorSubject<'reason' | 'subject' | 'validFrom' | 'validTo' | 'limit'>): string {
   if (fact('reason') === 'noDigitalSignature') {
     return l10n.t(
       'The key usage of the server certificate of {cluster} lacks digitalSignature, which the TLS library of the desktop build of VS Code requires. Your files are not the cause. Use the command line of etcdscope or a remote window, or issue the server certificate again with that usage.',
+      { cluster },
+    );
+  }
+  if (fact('reason') === 'noDigitalSignatureWithTls12') {
+    return l10n.t(
+      'The key usage of the server certificate of {cluster} lacks digitalSignature, which the TLS library of etcdscope requires with TLS 1.2. This often means that the server uses the certificate of a CA as its own. Issue the server certificate again with that usage, or enable TLS 1.3 on the server.',
       { cluster },
     );
   }
@@ -188,8 +194,12 @@ function explainInvalidCertificate({
       { name },
     ),
     weakKey: l10n.t(
-      "The key of the certificate '{name}' is too short, or of an unsupported type. Issue it again with a new key.",
+      "The key of the certificate '{name}' is too short, too long, or of an unsupported type. Issue it again with a new key.",
       { name },
+    ),
+    tooManyCertificates: l10n.t(
+      'The server sends more than {limit} certificates. etcdscope uses only the first {limit}, and these do not lead to a trusted CA. Remove the certificates that the chain does not need from the certificate file of the server.',
+      { limit: fact('limit') ?? '' },
     ),
     notForServers: l10n.t(
       "The extended key usage of the certificate '{name}' does not include serverAuth. Issue it again with that usage.",

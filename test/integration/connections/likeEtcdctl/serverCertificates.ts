@@ -3,6 +3,7 @@
  * parser.go).
  */
 
+import { generateKeyPairSync } from 'node:crypto';
 import { contextTag, der, derSequence } from '../../../support/etcd/derWriter';
 import {
   authorityShape,
@@ -55,6 +56,13 @@ function throughMiddle(middleChanges: Changes, rootChanges: Changes = {}, leafCh
   return { sent: [leaf, middle], trusted: [root] };
 }
 
+/** The server sends certificates that the chain does not need, before the intermediate CA. */
+function afterUnrelated(count: number): ServerChain {
+  const { root, middle, leaf } = threeLevels();
+  const unrelated = Array.from({ length: count }, (_, number) => authority(`unrelated ${number}`));
+  return { sent: [leaf, ...unrelated, middle], trusted: [root] };
+}
+
 /** The CA file has the self-signed certificate of the server. */
 function selfSigned(changes: Changes): ServerChain {
   const leaf = server(undefined, changes);
@@ -74,6 +82,18 @@ export const serverCases: readonly (readonly [title: string, chain: () => Server
   ['an Ed25519 key', () => direct({ key: 'Ed25519' }, { key: 'Ed25519' }), connects],
   ['an RSA key', () => direct({ key: 'RSA-2048' }, { key: 'RSA-2048' }), connects],
   ['an RSA key of 1024 bits', () => direct({ key: 'RSA-1024' }, { key: 'RSA-1024' }), connects],
+  [
+    'a CA whose key spells out its curve',
+    () => direct({}, { key: generateKeyPairSync('ec', { namedCurve: 'P-256', paramEncoding: 'explicit' }) }),
+    fails(/'root' is malformed/),
+  ],
+  [
+    'a CA whose RSA exponent has 32 bits',
+    () => direct({}, { key: generateKeyPairSync('rsa', { modulusLength: 1024, publicExponent: 2 ** 32 - 1 }) }),
+    fails(/key of the certificate 'root'/),
+  ],
+  ['20 certificates, with the intermediate CA last', () => afterUnrelated(18), connects],
+  ['21 certificates, with the intermediate CA last', () => afterUnrelated(19), refused(/more than 20 certificates/)],
   ['a signature with RSA-PSS', () => direct({ signature: 'pss' }, { key: 'RSA-2048' }), connects],
   ['a signature with SHA-1', () => direct({ signature: 'sha1' }), fails(/'server'.* signed with SHA-1/)],
   ['an intermediate CA signed with SHA-1', () => throughMiddle({ signature: 'sha1' }), fails(/'middle'.* SHA-1/)],

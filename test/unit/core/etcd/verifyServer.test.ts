@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { X509Certificate } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { readCertificateFields } from '../../../../src/core/etcd/internal/tls/certificateFields';
 import { findDistrust } from '../../../../src/core/etcd/internal/tls/verifyServer';
@@ -87,6 +87,28 @@ describe('findDistrust', () => {
     assert.equal(findDistrust([], expecting('127.0.0.1'))?.facts.reason, 'malformed');
     const sent = [parse(issueCertificate(serverShape, root)), parse(root)];
     assert.equal(findDistrust(sent, { ...expecting('127.0.0.1'), ca: undefined })?.code, 'tls.unknownAuthority');
+  });
+
+  it("checks no signature with a key that is outside of Go's limits", () => {
+    const rsa = (bits: number, e: string) =>
+      createPublicKey({ format: 'jwk', key: { kty: 'RSA', n: Buffer.alloc(bits / 8, 0xff).toString('base64url'), e } });
+    const publicKeys = {
+      'too short': rsa(512, 'AQAB'),
+      'too long': rsa(8200, 'AQAB'),
+      'large exponent': rsa(2048, 'AQAAAAE'),
+      'even exponent': rsa(2048, 'AQAA'),
+      'other curve': generateKeyPairSync('ec', { namedCurve: 'secp256k1' }).publicKey,
+    };
+    for (const [title, publicKey] of Object.entries(publicKeys)) {
+      const key = { publicKey, privateKey: root.keys.privateKey };
+      const middle = issueCertificate({ ...authorityShape, commonName: 'middle', key }, root);
+      const chains = [[issueCertificate(serverShape, middle), middle], [issueCertificate({ ...serverShape, key })]];
+      for (const sent of chains.map(chain => chain.map(parse))) {
+        let checks = 0;
+        Object.assign(sent[0] ?? {}, { verify: () => ++checks < 0 });
+        assert.deepEqual([findDistrust(sent, expecting('127.0.0.1'))?.facts.reason, checks], ['weakKey', 0], title);
+      }
+    }
   });
 
   it('ends for certificates that all sign each other', () => {

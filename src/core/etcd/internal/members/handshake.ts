@@ -4,7 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import { onAbort } from '../../../base/concurrency';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../../base/errors';
 import type { CertificateDetails, PeerCertificate } from '../../clusterTypes';
-import { checkServer, connectUnverified, readSentCertificates } from '../../connectTls';
+import { checkServer, connectUnverified, explainKeyUsage, readSentCertificates } from '../../connectTls';
 import type { Target } from '../../endpoint';
 import { describeCertificate } from '../tls/certificateDetails';
 import type { TlsMaterial } from '../tlsMaterial';
@@ -107,7 +107,8 @@ export function httpProblem(endpoint: Target, cause: NodeJS.ErrnoException): Etc
   if (/^HPE_/.test(cause.code ?? '')) {
     return new EtcdscopeError('connection.notEtcd', { ...facts, answer: 'unknown' }, { cause });
   }
-  return /^ERR_(TLS|SSL|OSSL)/.test(cause.code ?? '')
-    ? new EtcdscopeError('tls.other', facts, { cause })
+  // Node reports a failed handshake as EPROTO if a request is waiting to be written.
+  return /^(?:ERR_(?:TLS|SSL|OSSL)|EPROTO$)/.test(cause.code ?? '')
+    ? (explainKeyUsage(endpoint, cause) ?? new EtcdscopeError('tls.other', facts, { cause }))
     : new EtcdscopeError('connection.unreachable', facts, { cause });
 }

@@ -10,7 +10,7 @@ import {
   isValidUri,
   requireDistinguished,
   requireThat,
-  requireUncompressedKey,
+  requireValidKey,
   requireValidName,
 } from './requireWellFormed';
 
@@ -115,7 +115,7 @@ export function readCertificateFields(der: Buffer): CertificateFields {
   const [serial, algorithm, issuer, , subject, keyInfo, ...optional] = version ? all.slice(1) : all;
   requireValidName(issuer);
   requireValidName(subject);
-  requireUncompressedKey(keyInfo);
+  requireValidKey(keyInfo);
   const isVersion3 = version?.content.at(-1) === 2;
   const extensions = readExtensions(isVersion3 ? optional.find(({ tag }) => tag === tags.extensions) : undefined);
   requireValidExtensions(extensions);

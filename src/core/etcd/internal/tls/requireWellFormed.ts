@@ -9,7 +9,7 @@ import { type DerElement, derTags, readElements, readIdentifier, readSequence, r
 /** Certificates nest about seven levels deep. */
 const maxDepth = 20;
 const constructedBit = 0x20;
-const ecPublicKey = '2a8648ce3d0201';
+const keyTypes = { ec: '2a8648ce3d0201', rsa: '2a864886f70d010101', ed25519: '2b6570' } as const;
 const uncompressedPoint = 0x04;
 
 export function requireThat(condition: boolean): void {
@@ -73,10 +73,19 @@ function isValidString({ tag, content }: DerElement): boolean {
   }
 }
 
-export function requireUncompressedKey(keyInfo: DerElement | undefined): void {
+/** Checks the form of a public key (golang/go, src/crypto/x509/parser.go, parsePublicKey). */
+export function requireValidKey(keyInfo: DerElement | undefined): void {
   const [algorithm, key] = readSequence(keyInfo);
-  if (readIdentifier(readSequence(algorithm)[0]) === ecPublicKey) {
+  const [identifier, parameters] = readSequence(algorithm);
+  const type = readIdentifier(identifier);
+  if (type === keyTypes.ec) {
+    // The curve must be named. The TLS libraries also accept its parameters, and then report the name.
+    requireContent(parameters, derTags.objectIdentifier);
     requireThat(requireContent(key, derTags.bitString)[1] === uncompressedPoint);
+  } else if (type === keyTypes.rsa) {
+    requireContent(parameters, derTags.null);
+  } else if (type === keyTypes.ed25519) {
+    requireThat(parameters === undefined);
   }
 }
 

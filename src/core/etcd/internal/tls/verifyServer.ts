@@ -31,6 +31,7 @@ export interface ExpectedServer {
 
 interface Certificate extends CertificateFields {
   readonly x509: X509Certificate;
+  readonly hasUsableKey: boolean;
 }
 
 /** From the certificate of the server to a trusted one. Each is signed by the next. */
@@ -38,20 +39,26 @@ type Chain = readonly [Certificate, ...Certificate[]];
 
 /** Go's limit. It bounds the work that a hostile server can cause. */
 const maxSignatureChecks = 100;
+/** Go has no such limit, only one for the size of the message. Further certificates are not used. */
+export const maxSentCertificates = 20;
+/** Go's limits (src/crypto/tls/handshake_client.go and src/crypto/rsa). Larger numbers make a signature slow to check. */
 const minRsaBits = 1024;
+const maxRsaBits = 8192;
+const maxRsaExponent = 2n ** 31n - 1n;
 const knownCurves: readonly unknown[] = ['secp224r1', 'prime256v1', 'secp384r1', 'secp521r1'];
 
 /**
  * Returns the reason why a server must not be trusted, or undefined if it can be.
  *
- * @param sent The certificates of the handshake, with that of the server first.
+ * @param sent The certificates of the handshake, with that of the server first. To say that there are too many,
+ * one more than {@link maxSentCertificates} is enough.
  * @returns `tls.unknownAuthority` (fact `reason`: `selfSigned`, `sameName`, `unknownIssuer`; `field`: `ca` if one was
  * given), `tls.invalidCertificate` (`reason`: a {@link CertificateFlaw}), `tls.wrongHost`, `tls.expired` or
  * `tls.notYetValid`. The last two mean that everything else is in order.
  */
 export function findDistrust(sent: readonly X509Certificate[], expected: ExpectedServer): EtcdscopeError | undefined {
   const { endpoint } = expected;
-  const certificates = sent.map(readIfWellFormed);
+  const certificates = sent.slice(0, maxSentCertificates).map(readIfWellFormed);
   const [server, ...intermediates] = certificates.filter(certificate => certificate !== undefined);
   if (!server || certificates.includes(undefined)) {
     const malformed = sent[certificates.indexOf(undefined)];
@@ -70,17 +77,45 @@ export function findDistrust(sent: readonly X509Certificate[], expected: Expecte
     }
     firstProblem ??= problem;
   }
+  if (firstProblem) {
+    return firstProblem;
+  }
+  if (sent.length > maxSentCertificates) {
+    const facts = { endpoint, reason: 'tooManyCertificates', limit: maxSentCertificates };
+    return new EtcdscopeError('tls.invalidCertificate', facts);
+  }
+  const unusable = findUnusableIssuer(server, intermediates, authorities);
+  if (unusable) {
+    return new EtcdscopeError('tls.invalidCertificate', { endpoint, reason: 'weakKey', ...toFacts(unusable.x509) });
+  }
   const belowMalformed = [server, ...intermediates].find(({ issuer }) => authorities.hasMalformed(issuer));
-  if (!firstProblem && belowMalformed) {
+  if (belowMalformed) {
     const subject = describeCertificate(belowMalformed.x509).issuer;
     return new EtcdscopeError('tls.invalidCertificate', { endpoint, reason: 'malformed', subject });
   }
-  return firstProblem ?? explainUnknownAuthority(server, intermediates, authorities, expected);
+  return explainUnknownAuthority(server, intermediates, authorities, expected);
+}
+
+/** Returns a certificate that is named as an issuer, but whose key was not allowed to check a signature. */
+function findUnusableIssuer(
+  server: Certificate,
+  intermediates: readonly Certificate[],
+  authorities: Authorities,
+): Certificate | undefined {
+  const sent = [server, ...intermediates];
+  return sent
+    .flatMap(({ issuer }) => [...authorities.withSubject(issuer), ...sent.filter(each => each.subject.equals(issuer))])
+    .find(({ hasUsableKey }) => !hasUsableKey);
+}
+
+/** The key is judged before its first use, because a hostile one can take a long time to check a signature. */
+function isSignedBy(certificate: Certificate, issuer: Certificate): boolean {
+  return issuer.hasUsableKey && hasValidSignature(certificate.x509, issuer.x509);
 }
 
 function readIfWellFormed(x509: X509Certificate): Certificate | undefined {
   try {
-    return { ...readCertificateFields(x509.raw), x509 };
+    return { ...readCertificateFields(x509.raw), x509, hasUsableKey: isKeyUsable(x509) };
   } catch {
     return undefined;
   }
@@ -123,7 +158,8 @@ function decodeBlock(block: string): Buffer {
 
 function parseAuthority(der: Buffer): readonly Certificate[] {
   try {
-    return [{ ...readCertificateFields(der), x509: new X509Certificate(der) }];
+    const x509 = new X509Certificate(der);
+    return [{ ...readCertificateFields(der), x509, hasUsableKey: isKeyUsable(x509) }];
   } catch {
     // A malformed certificate vouches for nothing.
     return [];
@@ -138,7 +174,7 @@ function* findChains(server: Certificate, sent: readonly Certificate[], authorit
   }
   let signatureChecks = 0;
   const hasSigned = (issuer: Certificate, certificate: Certificate) =>
-    ++signatureChecks <= maxSignatureChecks && hasValidSignature(certificate.x509, issuer.x509);
+    ++signatureChecks <= maxSignatureChecks && isSignedBy(certificate, issuer);
 
   function* extend(chain: Chain, last: Certificate): Generator<Chain> {
     for (const authority of authorities.withSubject(last.issuer)) {
@@ -177,7 +213,7 @@ function findOwnFlaw(certificate: Certificate, isTrusted: boolean): CertificateF
   if (certificate.hasUnknownCriticalExtension) {
     return 'criticalExtension';
   }
-  if (!hasStrongKey(certificate.x509)) {
+  if (!certificate.hasUsableKey) {
     return 'weakKey';
   }
   if (!certificate.isForServers) {
@@ -193,11 +229,13 @@ function findOwnFlaw(certificate: Certificate, isTrusted: boolean): CertificateF
   return undefined;
 }
 
-function hasStrongKey(x509: X509Certificate): boolean {
+function isKeyUsable(x509: X509Certificate): boolean {
   try {
     const { asymmetricKeyType: type, asymmetricKeyDetails: details } = x509.publicKey;
     if (type === 'rsa') {
-      return (details?.modulusLength ?? 0) >= minRsaBits;
+      const { modulusLength: bits = 0, publicExponent: exponent = 0n } = details ?? {};
+      const isValidExponent = exponent > 1n && exponent <= maxRsaExponent && exponent % 2n === 1n;
+      return bits >= minRsaBits && bits <= maxRsaBits && isValidExponent;
     }
     return type === 'ec' ? knownCurves.includes(details?.namedCurve) : type === 'ed25519';
   } catch {
@@ -258,7 +296,7 @@ function explainUnknownAuthority(
   const { subject } = describeCertificate(server.x509);
   const { issuer } = describeCertificate(top.x509);
   let reason = 'unknownIssuer';
-  if (server.issuer.equals(server.subject) && hasValidSignature(server.x509, server.x509)) {
+  if (server.issuer.equals(server.subject) && isSignedBy(server, server)) {
     reason = 'selfSigned';
   } else if (authorities.withSubject(top.issuer).length > 0) {
     reason = 'sameName';
