@@ -27,6 +27,7 @@ import { describeChange } from '../../src/core/kubernetes/describeChange';
 import { fieldHistory, leafPaths, objectState } from '../../src/core/kubernetes/fieldBlame';
 import { ObjectText, outlineOfText, unquoted } from '../../src/core/kubernetes/fieldShapes';
 import { findBrokenText } from '../../src/core/kubernetes/findBrokenText';
+import { hideCredentials, withoutUsers } from '../../src/core/kubernetes/hideCredentials';
 import { encodeEdit, encodeNew } from '../../src/core/kubernetes/internal/encode/encodeEdit';
 import { packedTextsOf } from '../../src/core/kubernetes/internal/layers/packedTexts';
 import { formatOneLineJson } from '../../src/core/kubernetes/internal/plainJson/formatJson';
@@ -109,6 +110,26 @@ export const workOnTexts: readonly HostileWork<string>[] = [
   { name: 'credentials', run: text => [credentialsIn(text), isSecretName(text), replaceOpaque(text, text, () => '')] },
   { name: 'secret text', run: text => isSecretText(bytesFromText('/a'), text, registryPrefixes) },
   { name: 'message of an Event', run: text => shownMessage(text, [text.slice(0, 8)]) },
+  {
+    name: 'message with credentials',
+    run: text =>
+      ['password="aaaa', 'parse "postgres://a:', 'invalid port "', '%41 a:'].map(start => [
+        hideCredentials(`${text} ${start}${text}@`),
+        withoutUsers(`${start}${text}@`),
+      ]),
+  },
+  {
+    name: 'message that repeats the beginning of a credential',
+    run: text =>
+      ['://a:1/', 'a:b@', 'parse "ab://', 'etcdctl ', 'token=no '].map(unit =>
+        hideCredentials(
+          `${text
+            .slice(0, 8)
+            .concat(unit)
+            .repeat(text.length / 64)}@`,
+        ),
+      ),
+  },
   { name: 'field at the cursor', run: text => [cursorAt(`a\n${text}`, 0, 1), cursorAt(`{\n"a": 1\n${text}`, 1, 1)] },
   { name: 'place of a field', run: text => [new ObjectText(`a: ${text}`).placeOf(['a']), unquoted(text)] },
   { name: 'entry as text', run: text => isEditableAsText(bytesFromText(text)) },

@@ -90,6 +90,13 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
         'Do not delete the folder db or the bootstrap key: the cluster or its certificates would be lost.',
       ),
     },
+    unencodedPassword: {
+      title: l10n.t('The URL of the datastore is invalid, probably because its password needs percent-encoding'),
+      remedy: l10n.t(
+        'In the option datastore-endpoint (endpoint for kine), percent-encode the special characters of the password: for example, write # as %23, / as %2F, ? as %3F, @ as %40 and % as %25. Then start the server again. If the password has no special characters, check the host and the port.',
+      ),
+      danger: l10n.t('The original log contains the password, or a part of it. Remove it before you share that log.'),
+    },
     newerFiles: {
       title: l10n.t('The server refuses to start: files on its disk are newer than their copies in the datastore'),
       remedy: l10n.t(

@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { groupBy, presentItems } from '../base/collections';
 import type { MemberState } from '../health/memberState';
 import { nearestName } from '../kubernetes/editError';
-import { credentialsIn } from '../kubernetes/secretNames';
+import { hideCredentials } from '../kubernetes/hideCredentials';
 import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
 import { blanks, type ClientFiles, hostOf, type NodeProfile, type NodeSetup } from '../nodes/nodeProfile';
 import { type Cluster, clusterOf } from './clusterPicture';
@@ -178,7 +178,7 @@ export async function diagnose(
     cluster,
     states: decideStates(cluster, causes),
     ...shown,
-    errors: errors.map(({ line, count }) => ({ ...withoutCredentials(line), count })),
+    errors: errors.map(({ line, count }) => ({ ...quoteLine(line), count })),
     remarks: merged([
       ...findPastTrouble(cluster, current),
       ...(current.length === 0 ? [...overruled, ...otherErrors(cluster)] : []),
@@ -221,41 +221,21 @@ function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly F
     // Each member gets its first line before any gets a second one.
     const lines = [0, 1, 2, 3].flatMap(index => same.flatMap(({ evidence }) => evidence[index] ?? []));
     const distinct = new Map(lines.map(line => [`${line.file}:${line.line || line.text}`, line]));
+    const first = same[0] as Finding<Id>;
     return {
-      ...(same[0] as Finding<Id>),
+      ...first,
+      // The subject is a part of a line. Commands need it exactly, also if it is a path that looks random.
+      ...(first.subject && { subject: hideCredentials(first.subject, { keepsOpaque: true }) }),
       members: [...new Set(same.flatMap(({ members }) => members))],
       periods: same.flatMap(({ periods = [] }) => periods),
       certainty: same.every(({ certainty }) => certainty === 'certain') ? 'certain' : 'likely',
-      evidence: [...distinct.values()].slice(0, maxEvidence).map(withoutCredentials),
+      evidence: [...distinct.values()].slice(0, maxEvidence).map(quoteLine),
     };
   });
 }
 
-/** A header, a variable of a container as Go prints it, and a command of etcdctl. */
-const loggedCredential =
-  /(?:Authorization\W{1,6}\w{1,20} |EnvVar\{Name:\w{1,100},Value:|user (?:add|passwd) [\w.@-]{1,80}:)([^\s",]{1,300})/g;
-
-/** A client can repeat what it tried to write, before the error. */
-const writtenValue =
-  /(["'](?:data|stringData|value)\\*["'] ?:|etcdctl.{0,600}?\bput\b).*?(?=etcdserver: |rpc error: |$)/g;
-
-/** What follows a word such as `auth:` can be a plain word, which must not be cut out of all others. */
-function hide(text: string, credential: string): string {
-  const pattern = /^[a-z]{1,3}$/.test(credential) ? new RegExp(`\\b${credential}\\b`, 'g') : credential;
-  return text.replaceAll(pattern, '(hidden)');
-}
-
-function withoutCredentials(line: Evidence): Evidence {
-  const found = [
-    ...credentialsIn(line.text),
-    ...Array.from(line.text.matchAll(loggedCredential), ([, secret = '']) => secret),
-  ]
-    .filter(credential => credential !== '')
-    .sort((a, b) => b.length - a.length);
-  const text = found
-    .reduce(hide, line.text.replaceAll(writtenValue, '$1 … '))
-    // A password can contain the characters at which the search has ended it.
-    .replace(/(["'])\(hidden\).{0,300}?(?=\1)|\(hidden\)(?!@)\S*/g, '$1(hidden)');
+function quoteLine(line: Evidence): Evidence {
+  const text = hideCredentials(line.text);
   // The reason is at the end of a long error.
   return {
     ...line,

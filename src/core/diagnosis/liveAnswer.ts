@@ -11,10 +11,10 @@ import { connectUnverified } from '../etcd/connectTls';
 import type { EtcdReader } from '../etcd/etcdStore';
 import { type HashFacts, settleAsFact } from '../health/healthFacts';
 import { statusAlarms } from '../health/memberState';
+import { withoutUsers } from '../kubernetes/hideCredentials';
 import type { NodeProfile } from '../nodes/nodeProfile';
 import { type Evidence, factIn } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
-import { withoutUsers } from './internal/logs/logLine';
 
 // What a member says about itself now, which is the strongest evidence.
 

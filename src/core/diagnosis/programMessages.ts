@@ -12,6 +12,7 @@ const programs = {
   kubelet: 'kubernetes/kubernetes v1.34.3 and v1.23.17, pkg/kubelet',
   apiServer: 'kubernetes/apiserver v0.34.3 and v0.15.12, pkg',
   k3s: 'k3s-io/k3s c5b15879 (1.35) and 84ded911 (2023), pkg; RKE2 embeds it',
+  kine: 'k3s-io/kine v0.17.8, pkg; k3s embeds it',
   rke2: 'rancher/rke2 6ce1a801 and v1.28.10, pkg',
   talos: 'siderolabs/talos v1.11.0',
   openshift: 'openshift/cluster-etcd-operator and openshift/etcd, release 4.18',
@@ -85,6 +86,12 @@ export const programMessages = {
     'k3s',
     'cluster/storage.go',
     /bootstrap data already found and encrypted with different token|no bootstrap data found in datastore/,
+  ),
+  // The errors are those of Go's net/url. Only newer releases of kine put an explanation before them.
+  unencodedPassword: cause(
+    'kine',
+    'util/url.go',
+    /failed to parse datastore DSN URL|parse \\{0,8}"?(?:postgres(?:ql)?|mysql|nats):\/\/.{1,600}?: (?:net\/url: )?invalid (?:port|URL escape|userinfo|character)/,
   ),
   newerFiles: cause('k3s', 'cluster/bootstrap.go', /newer than datastore and could cause a cluster outage/),
   duplicateName: cause('k3s', 'etcd/etcd.go', /duplicate node name found, please use a unique name/),

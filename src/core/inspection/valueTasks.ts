@@ -129,6 +129,8 @@ export interface CellSettings {
    * print.
    */
   readonly hidesSecrets: boolean;
+  /** True if the secrets in the values are already replaced, as for an agent. Titles can still mark further ones. */
+  readonly isConcealed: boolean;
 }
 
 export interface CellMaker {
@@ -159,11 +161,8 @@ export function createCellMaker(settings: CellSettings): CellMaker {
   const what = describeRegistryKey(directory, etcdPrefixes)?.what;
   const hidesMessages = hidesSecrets && what === 'event';
   const hidesFields = hidesSecrets && what === 'customResource';
-  const messageColumn = hidesMessages ? layout.columns.findIndex(({ title }) => title === 'MESSAGE') : -1;
-  // A column SECRET usually has the name of one.
-  const isSecretColumn = layout.columns.map(
-    ({ title }) => hidesFields && isSecretName(title.toLowerCase()) && !title.includes('SECRET'),
-  );
+  const isFreeText = layout.columns.map(({ title }) => hidesMessages && (title === 'MESSAGE' || title === 'REASON'));
+  const isSecretColumn = layout.columns.map(({ title }) => hidesFields && isSecretTitle(title));
   // The texts of a decoded object are slices of its value, which a row must not keep in memory.
   const cleanCell = (cell: Cell, column: number) => {
     if (typeof cell !== 'string') {
@@ -172,7 +171,7 @@ export function createCellMaker(settings: CellSettings): CellMaker {
     if (isSecretColumn[column] && cell !== '') {
       return '…';
     }
-    return copiedText(cleanText(column === messageColumn ? shownMessage(cell.slice(0, 4 * maxCellLength), []) : cell));
+    return copiedText(cleanText(isFreeText[column] ? shownMessage(cell.slice(0, 4 * maxCellLength), []) : cell));
   };
   return {
     columns: layout.columns.map(({ title, isWide }) => ({ title: cleanText(title), isWide })),
@@ -186,7 +185,7 @@ export function createCellMaker(settings: CellSettings): CellMaker {
         return markUnreadable(layout, namespace, name, '<unreadable>');
       }
       // A definition can name any field as a column.
-      const needsConcealing = hidesFields && !isEncryptedAtRest(value);
+      const needsConcealing = hidesFields && !settings.isConcealed && !isEncryptedAtRest(value);
       const shown = needsConcealing ? concealValue(key, value, etcdPrefixes, { replacement: () => '…' }) : value;
       const decoded = decodeForTable(fields, shown);
       const { object, format } = decoded;
@@ -203,6 +202,14 @@ export function createCellMaker(settings: CellSettings): CellMaker {
       };
     },
   };
+}
+
+/** A column SECRET, or one such as TLS SECRET NAME, only says which Secret an object uses. */
+const referenceTitle = /^SECRETS?$|SECRET[ _-]?(?:NAME|NAMESPACE|REF|STORE|TYPE)S?$/;
+
+/** @param title In capitals, as kubectl prints it. */
+function isSecretTitle(title: string): boolean {
+  return isSecretName(title.toLowerCase()) && !referenceTitle.test(title);
 }
 
 function chooseLayout({ directory, etcdPrefixes, definition, width }: CellSettings): TableLayout {

@@ -5,6 +5,7 @@ import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../base/b
 import { readAtRestNames } from './atRestLabel';
 import type { DecodedValue } from './decodedValue';
 import { decodeValue } from './decodeValue';
+import { hideCredentials } from './hideCredentials';
 import { isSecretField, secretElements, wordsBefore } from './internal/secrets/secretFields';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
 import { isHelmConfigMap } from './objectKinds';
@@ -14,13 +15,14 @@ import {
   containsSecretObject,
   credentialsIn,
   hasCredential,
+  isEncodedCredential,
   isSecretByName,
   isSecretKind,
   looksRandom,
   mentionsSecret,
   replaceOpaque,
 } from './secretNames';
-import { isEncodedCredential, lastApplied } from './shownValue';
+import { lastApplied } from './shownValue';
 import { decodeContent, unpackValue } from './unpackValue';
 
 /** Shorter values are too often ordinary words. */
@@ -276,7 +278,13 @@ class Judge {
     }
     const content = place.depth > 0 ? this.unpack(text) : undefined;
     if (content !== undefined) {
-      return content !== 'unreadable' && this.isClean(content, place) ? text : undefined;
+      if (content === 'unreadable' || !this.isClean(content, place)) {
+        return undefined;
+      }
+      // A message that consists of JSON can still quote the data of a Secret.
+      if (!messageField.test(place.name)) {
+        return text;
+      }
     }
     this.budget -= costOfWord * (text.match(/[A-Za-z\d]{16,}/g)?.length ?? 0);
     if (this.budget < 0) {
@@ -296,6 +304,9 @@ class Judge {
     }
     const hide = (part: string) => this.hide(bytesFromText(part));
     const withoutCopies = this.own.replace(text, hide);
+    if (messageField.test(place.name)) {
+      return hideCredentials(withoutCopies, { replacement: hide, keepsOpaque: !this.options.hidesOpaque });
+    }
     return this.options.hidesOpaque ? replaceOpaque(withoutCopies, place.name, hide) : withoutCopies;
   }
 
@@ -369,6 +380,9 @@ class Judge {
     return this.hidden++ < maxReplaced ? this.options.replacement(secret) : '(hidden)';
   }
 }
+
+/** The fields in which Events, conditions and controllers report in free text. */
+const messageField = /^(?:note|reason)$|(?:message|error)s?$/i;
 
 /** Characters. No shorter text has both a name and a value. */
 const minSecretText = 4;

@@ -1,19 +1,19 @@
 /** Returns values and messages without their secrets. */
 
-import { bytesFromText, textFromBytes } from '../base/bytes';
+import { bytesFromText } from '../base/bytes';
 import type { DecodedValue } from './decodedValue';
+import { hideCredentials } from './hideCredentials';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
 import type { EtcdPrefixes } from './registryPath';
 import {
   containsSecretObject,
-  credentialsIn,
   hasCredential,
   hasOpaque,
+  isEncodedCredential,
   isSecretByName,
   isSecretName,
   looksRandom,
   mentionsSecret,
-  replaceOpaque,
 } from './secretNames';
 
 /** Maximum length of a value in a one-line summary, in characters. */
@@ -38,7 +38,7 @@ export function shownValue(value: JsonValue | undefined): string | undefined {
     case 'undefined':
       return undefined;
     case 'string':
-      return value.length > maxShown || holdsCredential(value) ? undefined : shownText(value);
+      return value.length > maxShown || holdsCredential(value) || isSecretMessage(value) ? undefined : shownText(value);
     case 'object':
       return value === null ? 'null' : shownIfEmpty(value);
     default:
@@ -76,14 +76,13 @@ const maxMessage = 300;
  * secrets.
  */
 export function shownMessage(message: string, secrets: readonly string[]): string {
-  const credentials = [...secrets, ...credentialsIn(message)].sort((a, b) => b.length - a.length);
-  const safe = replaceOpaque(
-    credentials.reduce((text, each) => (each ? text.replaceAll(each, '…') : text), message),
-    '',
-    () => '…',
-  );
-  const line = safe.replace(/\s+/g, ' ').trim();
+  const line = hideCredentials(message, { known: secrets }).replace(/\s+/g, ' ').trim();
   return (line.length > maxMessage ? `${line.slice(0, maxMessage)}…` : line).replace(unseen, spelled);
+}
+
+/** Any short text can be the message of an Event or a condition. */
+function isSecretMessage(text: string): boolean {
+  return /[:={]|\s/.test(text) && hideCredentials(text, { keepsOpaque: true }) !== text;
 }
 
 function shownText(text: string): string {
@@ -157,11 +156,6 @@ export function holdsCredential(text: string): boolean {
     (/\bkind: *["']?Secret\b/.test(text) && /[dD]ata:/.test(text)) ||
     isEncodedCredential(text)
   );
-}
-
-/** Returns true for base64 of a credential, also if it is too short to be recognized as base64 otherwise. */
-export function isEncodedCredential(text: string): boolean {
-  return /^[\w+/-]{8,300}={0,2}$/.test(text) && hasCredential(textFromBytes(Buffer.from(text, 'base64')) ?? '');
 }
 
 /**

@@ -161,7 +161,8 @@ const journalUnits = services.filter(name => name !== 'kubelet').map(name => `-u
 const logs = String.raw`
 secretless() {
   sed -E -e '/-----BEGIN.*PRIVATE KEY-----.*-----END/s/-----BEGIN.*//' -e '/-----BEGIN.*PRIVATE KEY-----/,/-----END|\{"/s/.*//' \
-    -e 's/(&Container\{|EnvVar\{|K10[0-9a-f]+::|[Aa]uthorization[^ a-z]|Bearer |user (add|passwd) | -u [^ ]*:).*//' -e 's#://[^/ "]*@#://#g' \
+    -e 's/(&Container\{|EnvVar\{|K10[0-9a-f]+::|[Aa]uthorization[^ a-z]|Bearer |user (add|passwd) | -u [^ ]*:).*//' -e 's#://[^/ "]*@([^ ",]*@)?#://#g' \
+    -e 's#(parse \\*"(postgres|mysql|nats)[a-z]*://).*[^\\](\\*": (net/url: )?invalid )#\1(hidden)\3#' -e 's#(://\(hidden\).*invalid [a-z]* )(\\*").*( after host| in host name)#\1\2(hidden)\2\3#' \
     -e 's/((PASS|[Pp]assw|SECRET|TOKEN|[Tt]oken|ETCDCTL_USER)[A-Za-z_-]*(=\\?"?|\\?": ?\\?"|: |","variable-value":")|--[a-z-]*(password|token|user)(=| |","))([^"\\]|\\.)*/\1(hidden)/g'
 }
 last() { tail -n ${maxLogLines} | secretless | tail -c 3000000; }

@@ -126,8 +126,11 @@ describe('the diagnostic data of a diagnosis', function () {
         'env:\n- name: ANY\n  value: madeup',
         'script: |\n  echo madeup | etcdctl --user root:madeup',
       ].join('\n'),
-      'var/log/etcd.log':
+      'var/log/etcd.log': [
         '{"environment-variable":"ETCD_ROOT_PASSWORD=a\\"madeup"}\n{"args":["--discovery-password","madeup"]}',
+        'dial postgres://k3s:a@madeup/madeup@db',
+        JSON.stringify('parse "postgres://k3s:madeup": invalid port ":madeup" after host'),
+      ].join('\n'),
     };
     for (const [path, content] of Object.entries(files)) {
       await mkdir(dirname(join(root, path)), { recursive: true });
@@ -137,6 +140,7 @@ describe('the diagnostic data of a diagnosis', function () {
       await runProbe(undefined, 'logs', { root, programs: {}, signal: new AbortController().signal }),
     );
     assert.match(sent, /--listen-client-urls=http:\/\/a:1.*ETCD_NAME=m1.*data-dir: \/srv\/etcd.*ETCD_ROOT_PASSWORD/);
+    assert.match(sent, /postgres:\S+ invalid port \S+ after host/);
     assert.doesNotMatch(sent, /madeup/);
   });
 

@@ -175,7 +175,7 @@ describe('the lines of the programs around etcd', () => {
     for (const request of ['{"data":{"db":"madeup"}}', "['etcdctl', 'put', '/k', 'madeup']", "{'value': 'madeup'}"]) {
       assert.match(
         await reportOf(`failed: ${request}: etcdserver: mvcc: database space exceeded`),
-        /^(?!.*madeup).*… etcdserver: mvcc/s,
+        /^(?!.*madeup).*\(hidden\)\S* etcdserver: mvcc/s,
       );
     }
   });

@@ -53,8 +53,8 @@ export async function openObjectRows(
     width,
     withLabels,
     namesKind,
-    // For an agent, the whole value is already concealed.
-    hidesSecrets: hidesSecrets && !context.conceal,
+    hidesSecrets: hidesSecrets || context.conceal !== undefined,
+    isConcealed: context.conceal !== undefined,
   };
   const { columns, hidesName, makeCells } = createCellMaker(settings);
   return {
@@ -89,5 +89,10 @@ async function readDefinition(
   const stored = await readKey(reader, key, { signal: context.signal }).catch(
     error => void throwUnless(error, 'auth.permissionDenied', 'log.valueMissing'),
   );
-  return stored && decodeValue(key, await readShownContent(stored, context)).object;
+  if (!stored) {
+    return undefined;
+  }
+  // A title such as Client Secret says which column to hide, so it must not be replaced like a secret itself.
+  const value = isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
+  return decodeValue(key, value).object;
 }

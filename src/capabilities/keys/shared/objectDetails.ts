@@ -2,6 +2,7 @@ import { textFromBytes } from '../../../core/base/bytes';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
 import { corruptedObjectAt, decodeValue, decodeValueMetadata, looksCutOff } from '../../../core/kubernetes/decodeValue';
+import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/kubectlTables';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
@@ -84,10 +85,13 @@ function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick
   const layout = hasState ? findBuiltInTable(described)?.narrow : undefined;
   const object = layout && wholeObject(decodeForTable(layout.fields, value));
   const { status, health } = (object && summarizeRow(layout, object)) ?? {};
-  return status ? { status: status.slice(0, maxPreviewBytes), health } : {};
+  // The reason of an Event or a Pod is text that its writer chooses.
+  return status ? { status: hideCredentials(status.slice(0, maxStatusLength)).slice(0, maxPreviewBytes), health } : {};
 }
 
 export const maxPreviewBytes = 60;
+/** Characters of a status that are searched for credentials. */
+const maxStatusLength = 1024;
 
 /** Returns the details of a key that is no object of Kubernetes; undefined if it has none. */
 export function detailsOfPlainKey(

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftoverReport';
+import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
 import {
   clearStatusCommand,
   describeStoredKey,
@@ -85,7 +86,11 @@ export function terminatingFinding(
   const facts = { name: nameText(name), since: nameText(since.slice(0, 16)).replace('T', ' ') };
   const reported = messages
     .slice(0, maxMessages)
-    .map((message): Prose => [l10n.t('Reported by Kubernetes: {message}', { message: quotedText(message) })]);
+    .map(
+      (message): Prose => [
+        l10n.t('Reported by Kubernetes: {message}', { message: quotedText(hideCredentials(message)) }),
+      ],
+    );
   const isWaiting = (key: Uint8Array) => waiting.some(leftover => leftover.keys.some(other => equalBytes(key, other)));
   const untouched = keys.filter(key => !isWaiting(key));
   const untouchedCount = count - waiting.reduce((sum, leftover) => sum + leftover.count, 0);

@@ -1,6 +1,7 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
 import { isLoopback } from '../../base/thisMachine';
+import { withoutUsers } from '../../kubernetes/hideCredentials';
 import { addressOf, hostOf } from '../../nodes/nodeProfile';
 import type { SnapshotMember } from '../../snapshot/snapshotDescription';
 import type { Evidence } from '../evidence';
@@ -9,7 +10,6 @@ import type { LiveAnswer } from '../liveAnswer';
 import { endOf, joinedRuns, type Run, signalsOf } from '../memberRun';
 import { findNodeFolder, folderOf } from './bundleLayouts';
 import { type ListedMember, membersInError } from './files/pastedOutput';
-import { withoutUsers } from './logs/logLine';
 import type { ReadFile } from './readDiagnostics';
 
 /** @param main The answer whose member list counts. */

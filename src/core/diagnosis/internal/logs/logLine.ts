@@ -312,17 +312,15 @@ export function decoded(latin1: string, maxLength = 300): string {
   return Buffer.from(latin1.slice(0, maxLength), 'latin1').toString();
 }
 
-/** Removes the users and passwords from the URLs in a text, so that no command of a remedy has them. */
-export function withoutUsers(text: string): string {
-  return text.includes('@') ? text.replaceAll(/:\/\/[^\s/"]{1,300}@/g, '://') : text;
-}
-
-/** Removes the requests from a message. Those of the text format have keys, and a panic can print a value. */
+/**
+ * Removes the requests from a message. Those of the text format have keys, and a panic can print a value or an entry of
+ * Raft. Credentials are left to `hideCredentials`.
+ */
 export function withoutRequests(text: string): string {
   const shortened = text
     .replace(/request ".*" with/, 'request ... with')
-    .replace(/\b(value|password):\\*".*|(Value):(?<=\bKey:\S{1,300} Value:).*/, '$1$2:...')
-    .replace(/\b((?:String|Binary)?Data):(?:\[|map\[).*|(Compare failed) ?:.*/, '$1$2:...');
+    .replace(/\b(value):\\*".*|(Value):(?<=\bKey:\S{1,300} Value:).*/, '$1$2:...')
+    .replace(/\b(Data):\[.*|(Compare failed) ?:.*/, '$1$2:...');
   return withoutStructs(shortened);
 }
 

@@ -1,5 +1,6 @@
 /** Divides the lines of a file among the processes that wrote them. */
 
+import { withoutUsers } from '../../../kubernetes/hideCredentials';
 import { findArea, hour, maxTime, readOwnFrame } from '../../evidence';
 import { maxExcerptLines, newRun, type Run } from '../../memberRun';
 import { findProgramMessage, programMessages } from '../../programMessages';
@@ -7,7 +8,7 @@ import { findPod } from '../bundleLayouts';
 import { Continuations, isQuoted, libraryLine, shapeOf } from './embeddedLines';
 import { type Meaning, meaningOf } from './knownMessages';
 import { type LoggedError, LoggedErrors } from './loggedErrors';
-import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
+import { decoded, fieldOf, type LogLine, parseLogLine } from './logLine';
 import { ProgramLogs } from './programLogs';
 import { type Fault, faultIn, reasonOf } from './reasons';
 import { type NumberedLine, RunRecorder } from './runRecorder';

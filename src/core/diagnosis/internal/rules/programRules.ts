@@ -34,6 +34,7 @@ const guesses: readonly ProgramMessageId[] = [
   'emptyMemberId',
   'unlistedData',
   'notEtcd',
+  'unencodedPassword',
 ];
 
 /** Returns the current reports of a kind, in the order of the table. */

@@ -6,8 +6,9 @@ import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
 import { leafPaths } from '../../../../../src/core/kubernetes/fieldBlame';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { jsonText } from '../../../../../src/report/writers/dataFormats';
+import { hostileMessages, leak, ordinaryMessages } from '../../../../support/hostileMessages';
 import { type AnyObject, recordedWrites } from '../../../../support/recordedIncidents';
-import { cluster, pods, timeline, useQuietCluster, web } from './inventedIncident';
+import { cluster, pods, quiet, resetCluster, timeline, useQuietCluster, web } from './inventedIncident';
 
 describe('secrets and hostile objects of an invented incident', () => {
   useQuietCluster();
@@ -37,8 +38,26 @@ describe('secrets and hostile objects of an invented incident', () => {
     const { problems } = await whatChanged(cluster);
     assert.deepEqual(
       problems.map(({ message }) => message),
-      ['cannot use …, …, … or DB_PASSWORD=…'],
+      ['cannot use (hidden), (hidden), (hidden) or DB_PASSWORD=(hidden)'],
     );
+  });
+
+  it('shows the message of a crash without credentials, and an ordinary one whole @slow', async function () {
+    this.timeout(120_000);
+    const show = async (message: string) => {
+      resetCluster(quiet);
+      const terminated = { reason: 'Error', exitCode: 1, message };
+      const status = { conditions: [], containerStatuses: [{ name: 'web', state: { terminated } }] };
+      cluster.edit(pods()[0] ?? '', 'kubelet', each => Object.assign(each.status, status));
+      const { problems } = await whatChanged(cluster, { since: BigInt(quiet.length + 1) });
+      return problems[0]?.message ?? assert.fail(message);
+    };
+    for (const message of hostileMessages) {
+      assert.doesNotMatch(await show(message), leak);
+    }
+    for (const message of ordinaryMessages) {
+      assert.equal(await show(message), message);
+    }
   });
 
   it('takes any field of an object that has the wrong type @slow', async () => {
