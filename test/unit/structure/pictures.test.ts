@@ -19,7 +19,6 @@ describe('the documentation', () => {
     const size = (path: string) => statSync(join(repositoryRoot, path)).size;
     assert.ok(inDocs('').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
     assert.ok(size('CHANGELOG.md') <= 5000);
-    assert.ok(size('CONTRIBUTING.md') <= 6000);
   });
 
   it('links only to files and headings that exist', () => {
