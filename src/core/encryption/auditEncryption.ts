@@ -22,6 +22,7 @@ import {
   describeAnyKey,
   type EncryptionConfiguration,
   groupResourceText,
+  listEncryptedNames,
 } from './encryptionConfiguration';
 import { type Audited, findingsOf } from './internal/audit/auditFindings';
 import type { Verification } from './internal/audit/classTally';
@@ -30,6 +31,7 @@ import { countLoggedPlaintext } from './internal/audit/loggedPlaintext';
 import { PluginSample } from './internal/audit/pluginSample';
 import { policyResult } from './internal/audit/policy';
 import { ResourceTally, type TallySettings } from './internal/audit/resourceTally';
+import { findUnmatchedNames } from './internal/audit/unmatchedNames';
 
 export interface AuditProgress {
   /** Objects audited so far. */
@@ -163,11 +165,18 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   const isCountedWhole = !all.some(({ name }) => name === others);
   const scope = { prefixes, registries, isComplete: !isIncomplete && !hasOtherRegistries && isCountedWhole };
   const resources = all.map(tally => tally.report());
+  const checkPolicy = async (policy: EncryptionPolicy) => {
+    const encryptedNames = listEncryptedNames(configuration);
+    const existing = { stored: resources.map(({ resource }) => resource), registries: found ?? registryPrefixes };
+    const names = [...Object.keys(policy), ...encryptedNames];
+    const unmatchedNames = await findUnmatchedNames(reader, names, existing, { signal });
+    return policyResult(policy, { resources, scope, encryptedNames, unmatchedNames });
+  };
   return reportOf(state, resources, {
     tallies: all,
     configuration,
     scope,
-    policy: options.policy && policyResult(options.policy, resources, scope),
+    policy: options.policy && (await checkPolicy(options.policy)),
     earlier: earlier && isFreshCopy ? { ...earlier, isFreshCopy } : earlier,
     logged,
     isIncomplete,

@@ -8,10 +8,15 @@ import type { LevelChild } from '../keyspace/keyReads';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { listLevel } from '../keyspace/listLevel';
 import { readTogether } from '../keyspace/readableKeyspace';
-import { describeGroupedKey, internalRecords } from '../kubernetes/registryObjects';
+import { describeGroupedKey } from '../kubernetes/registryObjects';
 import { type Registries, registryPrefixes, resourceNameOf } from '../kubernetes/registryPath';
 import type { KmsKeyId } from './atRestCiphers';
-import { type EncryptionConfiguration, groupResourceFrom, type KmsProvider } from './encryptionConfiguration';
+import {
+  type EncryptionConfiguration,
+  groupResourceFrom,
+  isNeverEncrypted,
+  type KmsProvider,
+} from './encryptionConfiguration';
 import type { LoggedPlaintext } from './internal/audit/loggedPlaintext';
 
 export interface PolicyRule {
@@ -31,8 +36,10 @@ export interface PolicyRule {
    * exist.
    */
   readonly isComplete: boolean;
-  /** False for a name such as `deployments` instead of `deployments.apps`. */
+  /** False for a name that matches no resource, such as `deployments` instead of `deployments.apps`. */
   readonly isKnown: boolean;
+  /** Set if the policy lacks this rule, but the EncryptionConfiguration encrypts the resource. */
+  readonly isFromConfiguration?: true;
 }
 
 export interface PolicyResult {
@@ -211,7 +218,7 @@ export type AuditSeverity = 'critical' | 'warning' | 'notice';
 export type AuditFindingCode =
   /** Objects that do not meet the policy; fact `providers`: those that it permits. */
   | 'policyViolated'
-  /** A resource of the policy of which not all objects were audited; facts `isKnown`: false if there is no such resource; `isFound`: false if it has no objects. */
+  /** A resource of the policy or the configuration of which not all objects were audited; facts `isKnown`: false if there is no such resource; `isFound`: false if it has no objects. */
   | 'policyNotChecked'
   /**
    * Plaintext objects; fact `nextWrite`: how the API server would store them now: `encrypted`, `plaintext`, `notCovered`,
@@ -384,7 +391,7 @@ export type EncryptionPolicy = Readonly<Record<string, readonly string[]>>;
  * EncryptionConfiguration.
  */
 export function policyRuleFor(resource: string, policy: EncryptionPolicy): string | undefined {
-  const wildcards = internalRecords.has(resource) ? [] : [`*.${groupResourceFrom(resource).group}`, '*.*'];
+  const wildcards = isNeverEncrypted(resource) ? [] : [`*.${groupResourceFrom(resource).group}`, '*.*'];
   return [resource, ...wildcards].find(name => Object.hasOwn(policy, name));
 }
 

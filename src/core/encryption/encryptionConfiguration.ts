@@ -267,7 +267,7 @@ export function providersOf(
 ): ResourceProviders | undefined {
   const wanted: readonly GroupResource[] = [
     { resource, group },
-    ...(group === '' && internalRecords.has(resource)
+    ...(group === '' && isNeverEncrypted(resource)
       ? []
       : [
           { resource: '*', group },
@@ -282,6 +282,29 @@ export function providersOf(
     }
   }
   return undefined;
+}
+
+/**
+ * Returns true for what is stored like a resource, but is not covered by any wildcard: the internal records of API
+ * servers, and the key `/registry/health` that kine writes.
+ */
+export function isNeverEncrypted(resource: string): boolean {
+  return internalRecords.has(resource) || resource === 'health';
+}
+
+/**
+ * Returns true if the API server encrypts new objects of a resource: its first provider is not `identity`.
+ * @param name As in the file: `secrets`, `*.apps`.
+ */
+export function encryptsResource(configuration: EncryptionConfiguration | undefined, name: string): boolean {
+  const [first] = (configuration && providersOf(configuration, groupResourceFrom(name))?.providers) ?? [];
+  return first !== undefined && first.kind !== 'identity';
+}
+
+/** Returns the names and wildcards in a configuration whose objects are encrypted, each once. */
+export function listEncryptedNames(configuration: EncryptionConfiguration | undefined): readonly string[] {
+  const named = new Set(configuration?.entries.flatMap(({ resources }) => resources));
+  return [...named].filter(name => encryptsResource(configuration, name));
 }
 
 function names(text: string, { resource, group }: GroupResource): boolean {

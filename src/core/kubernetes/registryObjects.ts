@@ -69,6 +69,11 @@ export function describeGroupedKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes):
   return inTwo ? { ...inTwo, what, ...(namespace !== undefined && name !== undefined && { name }) } : described;
 }
 
+/** Returns the resources that Kubernetes and OpenShift have without a definition, such as `deployments.apps`. */
+export function listBuiltInResources(): readonly string[] {
+  return [...knownNames, ...Array.from(openShiftResources.values(), resourceNameOf)];
+}
+
 /**
  * Returns true for a resource that Kubernetes has, such as `secrets` or `deployments.apps`, and for every name with the
  * domain of a custom resource. kubectl also takes other names, such as `all`, but those are not resources.

@@ -1,11 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
 import type { AuditedObject } from '../../../core/encryption/auditReport';
-import {
-  type EncryptionConfiguration,
-  groupResourceFrom,
-  providersOf,
-} from '../../../core/encryption/encryptionConfiguration';
+import { type EncryptionConfiguration, encryptsResource } from '../../../core/encryption/encryptionConfiguration';
 import { nameText, numberText, shortened } from '../../../report/messageText';
 import type { AtRestState } from './auditView';
 
@@ -18,10 +14,7 @@ export type IsExpected = (resource: string) => boolean;
 export function expectationOf(configuration: EncryptionConfiguration | undefined): IsExpected {
   const known = new Map<string, boolean>();
   return resource =>
-    getOrCreate(known, resource, () => {
-      const [first] = (configuration && providersOf(configuration, groupResourceFrom(resource))?.providers) ?? [];
-      return resource === 'secrets' || (first !== undefined && first.kind !== 'identity');
-    });
+    getOrCreate(known, resource, () => resource === 'secrets' || encryptsResource(configuration, resource));
 }
 
 export function stateOf(

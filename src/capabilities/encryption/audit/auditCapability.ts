@@ -4,7 +4,11 @@ import { list, type Shape, type ShapeType, text } from '../../../core/base/shape
 import type { AuditOptions, AuditProgress } from '../../../core/encryption/auditEncryption';
 import type { AuditReport } from '../../../core/encryption/auditReport';
 import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/auditReport';
-import { configurationDigest } from '../../../core/encryption/encryptionConfiguration';
+import {
+  configurationDigest,
+  type EncryptionConfiguration,
+  encryptsResource,
+} from '../../../core/encryption/encryptionConfiguration';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { settleAsFact } from '../../../core/health/healthFacts';
 import { needsOwnHost } from '../../../core/health/memberState';
@@ -21,7 +25,7 @@ import { readConfiguration } from '../shared/readConfiguration';
 import { type AuditedCluster, type AuditOutcome, auditDocument } from './auditDocument';
 import { type AuditedObjects, auditObjects } from './auditObjects';
 import { AuditRows } from './auditRows';
-import { type AuditRequest, auditedReader, defaultPolicy, planAudit } from './auditScope';
+import { type AuditRequest, auditedReader, defaultPolicy, includeEncryptedResources, planAudit } from './auditScope';
 import type { AuditButton } from './auditTabView';
 import type { AuditView, SavedVerdict } from './auditView';
 import { viewOfReport } from './viewOfReport';
@@ -33,7 +37,7 @@ const isPolicy: Shape<EncryptionPolicy> = (value): value is EncryptionPolicy =>
 const input = inputOf({
   policy: field.json(
     l10n.t(
-      'The resources that must be encrypted, each with the permitted providers: {0}. Default: Secrets, with any.',
+      'The resources that must be encrypted, each with the permitted providers: {0}. Default: Secrets, with any. What the EncryptionConfiguration encrypts is always included.',
       '{"secrets":["kms v2"]}',
     ),
     isPolicy,
@@ -86,10 +90,14 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
   const { copy, previous, tool = 'etcdscope', rows = new AuditRows() } = given;
   const startedAt = new Date();
   const reader = auditedReader(source);
-  const request = given.request ?? (await planAudit(source, given.policy, given.etcdPrefixes));
-  const { prefixes, registries, configurationFile: path, logFolder } = request;
+  const planned = given.request ?? (await planAudit(source, given.policy, given.etcdPrefixes));
+  const { configurationFile: path, logFolder } = planned;
   const configuration = path === undefined ? undefined : await readConfiguration(path, reader);
-  const policy = given.policy ?? encryptionPolicy ?? defaultPolicy(request);
+  // The file can be chosen or edited after the audit was planned.
+  const request = await includeEncryptedResources(reader, planned, configuration);
+  const { prefixes, registries } = request;
+  // A configuration adds its own rules to any policy, also to an empty one.
+  const policy = given.policy ?? encryptionPolicy ?? defaultPolicy(request) ?? (configuration && {});
   const audited = await auditObjects(copy ?? reader, rows, {
     prefixes,
     registries,
@@ -128,7 +136,7 @@ async function audit(source: Source, given: AuditInput, context: RunContext): Pr
     report,
     rows: rows.all(),
     omitted: rows.omitted,
-    outcome: policy && judgePolicy(report, policy, isCorruptedSnapshot(source)),
+    outcome: policy && judgePolicy(report, policy, configuration, isCorruptedSnapshot(source)),
     plaintextSecrets,
     plaintextByNamespace,
   };
@@ -176,12 +184,15 @@ async function readClusterId({ store }: Source, signal?: AbortSignal): Promise<s
 function judgePolicy(
   { policy: result, earlier }: AuditReport,
   policy: EncryptionPolicy,
+  configuration: EncryptionConfiguration | undefined,
   isCorrupted: boolean,
 ): AuditOutcome {
   if (result?.isViolated) {
     return 'violated';
   }
-  if (earlier?.resources.some(({ resource }) => policyRuleFor(resource, policy) !== undefined)) {
+  const mustBeEncrypted = (resource: string) =>
+    policyRuleFor(resource, policy) !== undefined || encryptsResource(configuration, resource);
+  if (earlier?.resources.some(({ resource }) => mustBeEncrypted(resource))) {
     return 'violatedEarlier';
   }
   return result?.isMet && !earlier?.problem && !isCorrupted ? 'met' : 'unproven';

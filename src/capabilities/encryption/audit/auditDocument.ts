@@ -3,7 +3,7 @@
  * how sure the result is, and who can read the objects.
  */
 import * as l10n from '@vscode/l10n';
-import type { AuditReport } from '../../../core/encryption/auditReport';
+import type { AuditReport, PolicyRule } from '../../../core/encryption/auditReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import { maxPastKeys } from '../../../core/keyspace/writeHistory';
 import { buildTable } from '../../../report/buildTable';
@@ -223,17 +223,20 @@ function policySections({ report: { policy } }: AuditedCluster): readonly Report
     { title: l10n.t('Violations'), cell: ({ violations }) => String(violations), isNumber: true },
     {
       title: l10n.t('Result'),
-      cell: ({ violations, isComplete, unproven }) => describeRuleResult(violations, isComplete && unproven === 0),
+      cell: describeRuleResult,
     },
   ]);
   return [{ title: l10n.t('Policy'), table }];
 }
 
-function describeRuleResult(violations: number, isFullyChecked: boolean): string {
+function describeRuleResult({ violations, isKnown, isComplete, unproven }: PolicyRule): string {
   if (violations > 0) {
     return l10n.t('violated');
   }
-  return isFullyChecked ? l10n.t('met') : l10n.t('not checked completely');
+  if (!isKnown) {
+    return l10n.t('matches no resource');
+  }
+  return isComplete && unproven === 0 ? l10n.t('met') : l10n.t('not checked completely');
 }
 
 function stateText(state: AtRestState): string {

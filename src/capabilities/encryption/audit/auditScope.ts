@@ -1,8 +1,10 @@
 /** What an audit reads, and by which policy it is judged. */
 
 import { posix } from 'node:path';
+import { equalBytes } from '../../../core/base/bytes';
 import type { EncryptionPolicy } from '../../../core/encryption/auditReport';
 import { policyPrefixes, wasReadWhole } from '../../../core/encryption/auditReport';
+import { type EncryptionConfiguration, listEncryptedNames } from '../../../core/encryption/encryptionConfiguration';
 import { findRegistries } from '../../../core/health/kubernetesFacts';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
@@ -46,6 +48,26 @@ export async function planAudit(
   const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
   const scope = await policyPrefixes(reader, policy ?? { ...secretsPolicy, ...encryptionPolicy }, candidates);
   return { connectionId: id, configurationFile: encryptionConfigurationFile, ...scope };
+}
+
+/**
+ * Returns a request that also reads everything that a configuration encrypts.
+ * @throws any error of the reader.
+ */
+export async function includeEncryptedResources(
+  reader: KeyspaceReader,
+  request: AuditRequest,
+  configuration: EncryptionConfiguration | undefined,
+): Promise<AuditRequest> {
+  const { prefixes, registries = { found: registryPrefixes, isComplete: true } } = request;
+  const scope = { prefixes, registries: new Set(registries.found), isComplete: true };
+  const missing = listEncryptedNames(configuration).filter(name => !wasReadWhole(name, scope));
+  if (missing.length === 0) {
+    return request;
+  }
+  const needed = await policyPrefixes(reader, Object.fromEntries(missing.map(name => [name, []])), registries);
+  const added = needed.prefixes.filter(prefix => !prefixes.some(each => equalBytes(each, prefix)));
+  return { ...request, prefixes: [...prefixes, ...added], registries: needed.registries };
 }
 
 /** Returns the policy for a connection that has none. It does not apply if the user has chosen other resources. */

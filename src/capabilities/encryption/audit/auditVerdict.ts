@@ -6,7 +6,7 @@ import {
   type UnreadableReason,
   unreadableEvidence,
 } from '../../../core/encryption/auditReport';
-import { numberText, numberTexts } from '../../../report/messageText';
+import { firstNames, numberText, numberTexts, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';
@@ -36,10 +36,12 @@ interface Proof {
 /** Returns the answer to "Is the data encrypted?", and what it is based on. */
 export function verdictText(report: AuditReport, context: VerdictContext): AuditView['verdict'] {
   const proof = proofOf(report);
+  const { sentence, summary } = headlineOf(report, proof, context);
   const wording = {
-    ...headlineOf(report, proof, context),
+    sentence: [sentence, ...describeUncheckedRules(report)].join(' '),
+    summary,
     detail: presentItems([
-      report.policy?.isMet && l10n.t('The policy is met.'),
+      report.policy?.isMet && !report.earlier?.resources.length && l10n.t('The policy is met.'),
       proofText(report, proof, context),
       ...notCheckedTexts(report),
       report.logged?.isComplete === false && l10n.t('A part of the write-ahead log could not be read.'),
@@ -53,6 +55,23 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
       ? goodIfSeen(isProven(report, proof, context), wording, { ...wording, level: 'information' })
       : { ...wording, level: severity === 'critical' ? 'bad' : 'warning' };
   return { ...wording, ...verdict, actions: actionsOf(proof, context) };
+}
+
+const maxNamedRules = 3;
+
+/** Returns a sentence about the rules that match no resource, and one about those whose objects were not all read. */
+function describeUncheckedRules({ findings }: AuditReport): readonly string[] {
+  const unchecked = findings.filter(({ code }) => code === 'policyNotChecked');
+  const namesOf = (isKnown: boolean) => {
+    const names = unchecked.filter(({ facts }) => facts?.isKnown === isKnown).map(({ resource = '' }) => resource);
+    return firstNames(names, maxNamedRules, shortened);
+  };
+  const unknown = namesOf(false);
+  const incomplete = namesOf(true);
+  return presentItems([
+    unknown !== '' && l10n.t('No resource was found for {0}.', unknown),
+    incomplete !== '' && l10n.t('The policy could not be confirmed for {0}.', incomplete),
+  ]);
 }
 
 function isProven({ verdict, earlier, logged }: AuditReport, proof: Proof, context: VerdictContext): boolean {
@@ -78,14 +97,21 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
     plain.find(({ resource }) => resource === 'secrets') ?? plain.find(({ resource }) => isExpected(resource));
   if (worst) {
     const { resource, all, count } = worst;
+    const sentence =
+      count === all
+        ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource) })
+        : l10n.t('Not encrypted: {count} of {objects}.', {
+            count: numberText(count),
+            objects: countText(all, resource),
+          });
+    const others = plain.filter(each => each !== worst && isExpected(each.resource));
+    const inOthers = countText(
+      sumOf(others, each => each.count),
+      undefined,
+    );
     return {
       sentence:
-        count === all
-          ? l10n.t('Not encrypted: {objects}.', { objects: countText(count, resource) })
-          : l10n.t('Not encrypted: {count} of {objects}.', {
-              count: numberText(count),
-              objects: countText(all, resource),
-            }),
+        others.length === 0 ? sentence : `${sentence} ${l10n.t('Other resources have {0} in plaintext.', inOthers)}`,
       summary: l10n.t('{objects} in plaintext', { objects: countText(count, resource) }),
     };
   }

@@ -235,7 +235,9 @@ function texts(): Texts {
       title: l10n.t('Not as the policy requires: {objects}', { objects }),
       explanation:
         fact('providers') === ''
-          ? l10n.t('The policy requires encryption with any provider. By default, it applies to Secrets.')
+          ? l10n.t(
+              'The policy requires encryption with any provider. By default, it applies to Secrets. It always includes what the EncryptionConfiguration encrypts.',
+            )
           : l10n.t('The policy of this connection permits only: {providers}.', {
               providers: shortened(fact('providers')),
             }),
@@ -243,8 +245,13 @@ function texts(): Texts {
     policyNotChecked: ({ resource, fact }) => {
       if (fact('isKnown') === 'false') {
         return {
-          title: l10n.t('The policy names an unknown resource: {resource}', { resource }),
-          explanation: l10n.t('Name it with its API group, as in an EncryptionConfiguration: deployments.apps.'),
+          title:
+            fact('isFromConfiguration') === 'true'
+              ? l10n.t('The EncryptionConfiguration names an unknown resource: {resource}', { resource })
+              : l10n.t('The policy names an unknown resource: {resource}', { resource }),
+          explanation: l10n.t(
+            'No built-in resource, stored object or CustomResourceDefinition was found for this name. Use the plural with the API group, such as deployments.apps.',
+          ),
         };
       }
       return fact('isFound') === 'false'

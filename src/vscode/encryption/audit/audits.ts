@@ -50,7 +50,10 @@ export class Audits implements Disposable {
     });
   }
 
-  /** Audits the Secrets and the resources of the connection's policy. The tab has buttons for a different scope. */
+  /**
+   * Audits the Secrets, and the resources of the connection's policy and EncryptionConfiguration. The tab has buttons
+   * for a different scope.
+   */
   async audit(target: unknown): Promise<void> {
     const title = l10n.t('Audit Encryption at Rest');
     const connection = await chooseConnection(this.services, target, { title });

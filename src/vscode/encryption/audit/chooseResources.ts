@@ -42,7 +42,10 @@ export async function chooseResources(
   };
   const chosen = await pickSeveral(listItems(), {
     title: l10n.t('Audit Encryption at Rest'),
-    placeholder: l10n.t('Choose the resources to audit'),
+    placeholder:
+      request.configurationFile === undefined
+        ? l10n.t('Choose the resources to audit')
+        : l10n.t('Choose the resources to audit in addition to those that the EncryptionConfiguration encrypts'),
     ignoreFocusOut: true,
   });
   const names = chosen?.map(({ label }) => label) ?? [];

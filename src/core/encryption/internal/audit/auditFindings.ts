@@ -90,14 +90,16 @@ function otherRegistries({ hasOtherRegistries }: Audited): readonly AuditFinding
 
 function policyFindings({ policy, scope }: Audited): readonly AuditFinding[] {
   const findings: AuditFinding[] = [];
-  for (const { resource, providers, total, violations, isComplete, isKnown } of policy?.rules ?? []) {
+  for (const { resource, providers, total, violations, isComplete, isKnown, isFromConfiguration } of policy?.rules ??
+    []) {
+    const origin = isFromConfiguration && { isFromConfiguration };
     if (violations !== 0) {
-      const facts = { providers: providers.join(', ') };
+      const facts = { providers: providers.join(', '), ...origin };
       findings.push({ code: 'policyViolated', severity: 'critical', resource, count: violations, facts, examples: [] });
     }
     // If objects can be anywhere, other findings say so.
     if (!isComplete && (!isKnown || scope.isComplete)) {
-      const facts = { isKnown, isFound: total > 0 };
+      const facts = { isKnown, isFound: total > 0, ...origin };
       findings.push({ code: 'policyNotChecked', severity: 'warning', resource, facts, examples: [] });
     }
   }

@@ -1,4 +1,3 @@
-import { isResourceName } from '../../../kubernetes/registryObjects';
 import {
   type AuditScope,
   type EncryptionPolicy,
@@ -10,35 +9,55 @@ import {
   wasReadWhole,
 } from '../../auditReport';
 
-/** Compares the counts of an audit with a policy. */
-export function policyResult(
-  policy: EncryptionPolicy,
-  resources: readonly ResourceAudit[],
-  scope: AuditScope,
-): PolicyResult {
-  const rules = Object.entries(policy).map(([resource, providers]): PolicyRule => {
-    const own = resources.filter(each => policyRuleFor(each.resource, policy) === resource);
-    const counts = own.flatMap(({ byProvider }) => byProvider);
-    return {
-      resource,
-      providers,
-      total: own.reduce((sum, { total }) => sum + total, 0),
-      violations: counts.reduce((sum, count) => sum + violationsIn(count, providers), 0),
-      unproven: counts.reduce((sum, count) => sum + (isPermitted(count, providers) ? unprovenIn(count) : 0), 0),
-      isComplete: isKnownName(resource) && wasReadWhole(resource, scope),
-      isKnown: isKnownName(resource),
-    };
-  });
-  const isViolated = rules.some(({ violations }) => violations > 0);
-  return {
-    isMet: !isViolated && rules.every(({ isComplete, unproven }) => isComplete && unproven === 0),
-    isViolated,
-    rules,
-  };
+export interface PolicyFacts {
+  readonly resources: readonly ResourceAudit[];
+  readonly scope: AuditScope;
+  /** The names that the EncryptionConfiguration encrypts. */
+  readonly encryptedNames: readonly string[];
+  /** The names of the policy and of the configuration that match no resource. */
+  readonly unmatchedNames: ReadonlySet<string>;
 }
 
-function isKnownName(name: string): boolean {
-  return name.startsWith('*.') || isResourceName(name);
+/**
+ * Compares the counts of an audit with a policy. What the EncryptionConfiguration encrypts must be encrypted too, with
+ * any provider unless the policy has a rule for it.
+ */
+export function policyResult(policy: EncryptionPolicy, facts: PolicyFacts): PolicyResult {
+  const { resources, encryptedNames } = facts;
+  const ofPolicy = Object.entries(policy).map(([name, providers]) => {
+    const own = resources.filter(({ resource }) => policyRuleFor(resource, policy) === name);
+    return checkRule(name, providers, own, facts);
+  });
+  const hasNoRule = (name: string) => policyRuleFor(name, policy) === undefined;
+  const ofConfiguration = encryptedNames.filter(hasNoRule).map((name): PolicyRule => {
+    const own = resources.filter(({ resource, coveredBy }) => coveredBy === name && hasNoRule(resource));
+    return { ...checkRule(name, [], own, facts), isFromConfiguration: true };
+  });
+  const rules = [...ofPolicy, ...ofConfiguration];
+  const isViolated = rules.some(({ violations }) => violations > 0);
+  // Several clusters can share a configuration, which then names resources that only some of them have.
+  const required = [...ofPolicy, ...ofConfiguration.filter(({ isKnown }) => isKnown)];
+  const isProven = required.length > 0 && required.every(({ isComplete, unproven }) => isComplete && unproven === 0);
+  return { isMet: !isViolated && isProven, isViolated, rules };
+}
+
+function checkRule(
+  resource: string,
+  providers: readonly string[],
+  own: readonly ResourceAudit[],
+  { scope, unmatchedNames }: PolicyFacts,
+): PolicyRule {
+  const counts = own.flatMap(({ byProvider }) => byProvider);
+  const isKnown = !unmatchedNames.has(resource);
+  return {
+    resource,
+    providers,
+    total: own.reduce((sum, { total }) => sum + total, 0),
+    violations: counts.reduce((sum, count) => sum + violationsIn(count, providers), 0),
+    unproven: counts.reduce((sum, count) => sum + (isPermitted(count, providers) ? unprovenIn(count) : 0), 0),
+    isComplete: isKnown && wasReadWhole(resource, scope),
+    isKnown,
+  };
 }
 
 function violationsIn(count: ProviderCount, providers: readonly string[]): number {
