@@ -15,6 +15,7 @@ const problemTexts = {
   notWhole:
     'The value is not a whole object. A terminal changes bytes: use kubectl exec and ssh without -t. For several values, or through a terminal, use etcdctl get -w json.',
   encrypted: 'Some values are encrypted, and no key decrypts them. Give --encryption-configuration.',
+  compressed: 'The API server has compressed a value, and etcdscope cannot read that format yet.',
   noKeys: 'etcdctl has found no keys.',
 };
 

@@ -17,7 +17,7 @@ const maxDumpedBytes = 32 * 1024 ** 2;
 export interface DecodedOutput {
   readonly text: string;
   /** Absent if everything was decoded. */
-  readonly problem?: 'notWhole' | 'encrypted' | 'noKeys' | undefined;
+  readonly problem?: 'notWhole' | 'encrypted' | 'compressed' | 'noKeys' | undefined;
 }
 
 /**
@@ -55,7 +55,8 @@ async function decodeValueOutput(
   decode: (key: Uint8Array, value: Uint8Array) => Promise<DecodedValue>,
 ): Promise<DecodedOutput> {
   const keyLine =
-    /^\/\S+\r?\n(?=k8s[\0:]|\{"|apiVersion:|\xd9\xd9\xf7)/.exec(output.toString('latin1', 0, maxKeyLine))?.[0] ?? '';
+    /^\/\S+\r?\n(?=k8s[\0:]|\0k8s|\{"|apiVersion:|\xd9\xd9\xf7)/.exec(output.toString('latin1', 0, maxKeyLine))?.[0] ??
+    '';
   const key = bytesFromText(keyLine.trimEnd());
   const whole = output.subarray(keyLine.length);
   // A terminal has then also changed each byte of a binary value that looks like a line end.
@@ -69,6 +70,9 @@ async function decodeValueOutput(
   const content = isRight ? asGiven : await decode(key, whole.subarray(0, -1));
   if (content.format === 'encrypted') {
     throw new EtcdscopeError('encryption.locked', { key: keyText(key), ...content.atRest });
+  }
+  if (content.format === 'kubernetes-compressed') {
+    return { text: '', problem: 'compressed' };
   }
   const isWhole = !content.problem && (format === 'yaml' || content.object !== undefined);
   return {
@@ -88,6 +92,9 @@ function findProblem(entries: readonly DecodedEntry[]): DecodedOutput['problem']
   }
   if (entries.some(({ content }) => content.format === 'encrypted')) {
     return 'encrypted';
+  }
+  if (entries.some(({ content }) => content.format === 'kubernetes-compressed')) {
+    return 'compressed';
   }
   return entries.some(({ content }) => content.problem) ? 'notWhole' : undefined;
 }

@@ -15,6 +15,7 @@ import { describeRegistryKey } from '../../core/kubernetes/registryPath';
 import { numberReadings, renderJson, renderYaml } from '../../core/kubernetes/renderValue';
 import type { TableWidth } from '../../core/kubernetes/tableLayout';
 import { decodeContent } from '../../core/kubernetes/unpackValue';
+import { compressedObjectsText, compressedObjectText } from '../../report/compressedTexts';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { bytesText, keysText, nameText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -106,7 +107,7 @@ async function readValue(
     ...(provider !== undefined && { encryption: { provider, version, keyName } }),
     content,
     text: (chooseEditMode(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
-    isObject: content.kind !== undefined,
+    isObject: content.kind !== undefined || content.format === 'kubernetes-compressed',
   };
 }
 
@@ -162,6 +163,9 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
       }
       const read = await run(source, input, context);
       yield printed(read, read.text);
+      if (read.content.format === 'kubernetes-compressed') {
+        context.completeness?.omit(compressedObjectText());
+      }
       if (isLineWithEnd(read.content)) {
         context.warn?.(lineEndText(read.content));
       }
@@ -299,6 +303,9 @@ function formatObject(format: KubectlFormat, read: ReadValue, input: Input, cont
   if (content.problem && format === 'json' && !isEncryptedAtRest(content.value)) {
     context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
   }
+  if (content.format === 'kubernetes-compressed') {
+    context.completeness?.omit(compressedObjectText());
+  }
   // The API server adds this field when it reads an object.
   const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
   const shown =
@@ -322,10 +329,15 @@ async function* streamList(
   const isJson = format === 'json';
   let count = 0;
   let omitted = 0;
+  let compressed = 0;
   yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
   for await (const { keyValues, revision } of walkValues(reader, directories, { signal: context.signal })) {
     for (const stored of keyValues) {
       const read = await readValue(source, stored, revision, input, context);
+      if (read.content.format === 'kubernetes-compressed') {
+        compressed++;
+        continue;
+      }
       if (read.content.object === undefined) {
         omitted++;
         continue;
@@ -336,6 +348,9 @@ async function* streamList(
       yield formatListItem(format, formatObject(format, read, input, context), count);
       count++;
     }
+  }
+  if (compressed > 0) {
+    context.completeness?.omit(compressedObjectsText(compressed));
   }
   if (omitted > 0) {
     context.completeness?.omit(
@@ -369,7 +384,7 @@ function recordJson({ keyValue, encryption }: ReadValue): string {
 
 function valueView({ source, keyValue, size, encryption, content, text, isObject }: ReadValue): ReportView {
   const { key, createRevision, modRevision, version, lease } = keyValue;
-  const isLocked = isEncryptedAtRest(content.value);
+  const isLocked = isEncryptedAtRest(content.value) || content.format === 'kubernetes-compressed';
   const label = encryption && [encryption.provider, encryption.version, encryption.keyName].map(nameText).join(' ');
   const rows = presentItems([
     [l10n.t('Size'), bytesText(size)],
@@ -395,6 +410,9 @@ function valueView({ source, keyValue, size, encryption, content, text, isObject
 }
 
 function describeContent(content: DecodedValue): string {
+  if (content.format === 'kubernetes-compressed') {
+    return compressedObjectText();
+  }
   if (isEncryptedAtRest(content.value)) {
     return l10n.t('The value cannot be decrypted with the keys of this connection.');
   }

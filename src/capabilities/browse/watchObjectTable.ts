@@ -20,6 +20,7 @@ import {
   openRequestedRows,
   requestedSpan,
   type TableRequest,
+  UnreadObjects,
 } from './shared/objectTables';
 
 /** Undefined for an object that the selector does not match. */
@@ -168,9 +169,12 @@ class WatchNotices {
     if (this.isFirst && objects.length === 0) {
       context.warn?.(l10n.t('No objects were found. Waiting for changes.'));
     }
-    const unreadable = this.isFirst ? objects.filter(({ health }) => health === 'unreadable').length : 0;
+    const unread = new UnreadObjects();
+    for (const object of this.isFirst ? objects : []) {
+      unread.add(object);
+    }
     this.isFirst = false;
-    noteOmissions(unreadable, isPartial, context);
+    noteOmissions(unread, isPartial, context);
     // The runner reports gaps at the end, which can be hours away.
     for (const gap of context.completeness?.sentences ?? []) {
       if (!this.reportedGaps.has(gap)) {

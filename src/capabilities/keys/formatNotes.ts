@@ -79,7 +79,7 @@ export async function firstUnreadable(
     await yieldIfDue();
     const described = written[index];
     const decoded = decodeValue(key, value);
-    if (!described || decoded.format === 'encrypted') {
+    if (!described || decoded.format === 'encrypted' || decoded.format === 'kubernetes-compressed') {
       continue;
     }
     const { apiVersion = '', kind = '', object } = decoded;

@@ -93,8 +93,8 @@ async function* find(
     prefixes: [prefix],
     onProgress: each => {
       options.onProgress?.(each);
-      const { locked, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
-      onProgress({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue });
+      const { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
+      onProgress({ locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue });
     },
   });
   const scope = keyQuery('', reader.etcdPrefixes, input);

@@ -5,6 +5,7 @@ export interface Hazard {
     | 'undecryptable'
     | 'unusedKey'
     | 'undecodable'
+    | 'compressed'
     | 'unknownVersion'
     | 'invalid'
     | 'takenAddress'

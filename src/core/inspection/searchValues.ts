@@ -4,6 +4,7 @@ import { bytesFromText, indexOfBytes, latin1FromBytes } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodePartly } from '../kubernetes/decodeValue';
 import { fieldAt } from '../kubernetes/json';
 import type { MessageTypeOf } from '../kubernetes/messageType';
@@ -58,6 +59,7 @@ export class RawFilter {
       (text.includes('\\u00') && escapedWord.test(text)) ||
       text.includes(packedReleaseStart) ||
       (hasEnvelope(value) ? mayHaveBytes(value, text) : mayHideWords(text)) ||
+      isCompressedObject(value) ||
       isPacked(value)
     );
   }
@@ -126,6 +128,8 @@ export interface FoundValue {
 export interface ValuesProgress extends InspectionProgress {
   /** The number of values that were not searched, because they are encrypted at rest and could not be decrypted. */
   readonly locked: number;
+  /** The number of objects that were not searched, because the API server has compressed them. */
+  readonly compressed: number;
   /** The number of values that were not searched, because this would take too much time or memory. */
   readonly skipped: number;
   /** The first keys of these values. */
@@ -172,13 +176,15 @@ export async function* searchValues(
   const skipped = new UnsearchedKeys();
   const notText = new UnsearchedKeys();
   let locked = 0;
+  let compressed = 0;
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue } of pages) {
-    const { candidates, lockedInPage } = await selectCandidates(reader, keyValues, filter, {
+    const { candidates, lockedInPage, compressedInPage } = await selectCandidates(reader, keyValues, filter, {
       decrypt: options.decrypt,
       messageTypeOf,
     });
     locked += lockedInPage;
+    compressed += compressedInPage;
     const results = await matchInThread(
       candidates.map(({ searched }) => searched),
       query,
@@ -198,6 +204,7 @@ export async function* searchValues(
       total,
       withoutValue,
       locked,
+      compressed,
       skipped: skipped.count,
       skippedKeys: skipped.first,
       notText: notText.count,
@@ -216,15 +223,20 @@ interface Candidate {
   readonly isSecret: boolean;
 }
 
-/** Returns the values of a page that can match, and the number of those that cannot be decrypted. */
+/** Returns the values of a page that can match, and the numbers of those that are still encrypted or compressed. */
 async function selectCandidates(
   reader: KeyspaceReader,
   keyValues: readonly KeyValue[],
   filter: RawFilter,
   { decrypt, messageTypeOf }: Pick<SearchValuesOptions, 'decrypt' | 'messageTypeOf'>,
-): Promise<{ readonly candidates: readonly Candidate[]; readonly lockedInPage: number }> {
+): Promise<{
+  readonly candidates: readonly Candidate[];
+  readonly lockedInPage: number;
+  readonly compressedInPage: number;
+}> {
   const candidates: Candidate[] = [];
   let lockedInPage = 0;
+  let compressedInPage = 0;
   for (const keyValue of keyValues) {
     const { key, value } = keyValue;
     const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : value;
@@ -235,6 +247,10 @@ async function selectCandidates(
       lockedInPage++;
       continue;
     }
+    if (isCompressedObject(plaintext)) {
+      compressedInPage++;
+      continue;
+    }
     const type = messageTypeOf?.(key);
     const message = type && (await textOfMessageInThread(plaintext, type));
     const searched = message ? bytesFromText(message.text) : plaintext;
@@ -243,7 +259,7 @@ async function selectCandidates(
       candidates.push({ keyValue, searched, mayHideMatch, isSecret: isSecret || plaintext !== value });
     }
   }
-  return { candidates, lockedInPage };
+  return { candidates, lockedInPage, compressedInPage };
 }
 
 function describeMatch(

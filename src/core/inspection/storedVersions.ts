@@ -5,6 +5,7 @@ import { EtcdscopeError } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import type { Summary } from '../keyspace/keyCache';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { decodeValue } from '../kubernetes/decodeValue';
 import { type JsonObject, listAt, objectAt, objectsAt } from '../kubernetes/json';
 import { describeStoredKey } from '../kubernetes/registryObjects';
@@ -132,6 +133,8 @@ export interface StoredVersions extends Inspection {
   readonly release: string;
   /** By name. */
   readonly resources: readonly StoredResource[];
+  /** The number of objects whose version is unknown because the API server has compressed them. */
+  readonly compressed: number;
   /** Only those that need attention. */
   readonly customResources: readonly CustomResourceVersions[];
 }
@@ -205,6 +208,7 @@ const otherResources = 'other resources';
 /** The text of a summary, as JSON. Empty if the value has no readable type. */
 type ValueFacts = StoredType & { readonly definition?: Omit<Definition, 'key'> };
 const locked: Summary = { numbers: [1], text: '' };
+const compressed: Summary = { numbers: [2], text: '' };
 const withoutType: Summary = { numbers: [0], text: '' };
 
 /** Counts objects by resource and API version. Keeps no values. */
@@ -214,6 +218,7 @@ class VersionCollector implements SummaryCollector {
   private readonly resources = new BoundedMap<ResourceTally>(maxResources, newTally, otherResources);
 
   private readonly definitions: Definition[] = [];
+  private compressed = 0;
   /** Neighbors nearly always have the same directory and the same type. */
   private lastDirectory: Directory | undefined;
   private lastSummary = { apiVersion: '', kind: '', summary: withoutType };
@@ -222,6 +227,9 @@ class VersionCollector implements SummaryCollector {
   constructor(private readonly etcdPrefixes: EtcdPrefixes) {}
 
   summarize({ key }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+    if (plaintext && isCompressedObject(plaintext)) {
+      return compressed;
+    }
     const type = plaintext && storedType(plaintext);
     if (!plaintext || !type) {
       return plaintext ? withoutType : locked;
@@ -247,8 +255,11 @@ class VersionCollector implements SummaryCollector {
       const facts: ValueFacts | undefined = text === '' ? undefined : JSON.parse(text);
       this.lastFacts = { text, facts, id: facts && idOf(facts) };
     }
-    const type: ValueFacts | undefined = numbers[0] === locked.numbers[0] ? typeByKey(described) : this.lastFacts.facts;
+    const isCompressed = numbers[0] === compressed.numbers[0];
+    const isUnread = isCompressed || numbers[0] === locked.numbers[0];
+    const type: ValueFacts | undefined = isUnread ? typeByKey(described) : this.lastFacts.facts;
     if (type === undefined) {
+      this.compressed += isCompressed ? 1 : 0;
       unknown.add(key);
       return;
     }
@@ -281,7 +292,10 @@ class VersionCollector implements SummaryCollector {
     return found;
   }
 
-  result(release: number, inspection: Inspection): Pick<StoredVersions, 'resources' | 'customResources'> {
+  result(
+    release: number,
+    inspection: Inspection,
+  ): Pick<StoredVersions, 'resources' | 'compressed' | 'customResources'> {
     const tallies = [...this.resources.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const resources = tallies.map(({ name, versions, unknown }) => ({
       resource: name,
@@ -297,6 +311,7 @@ class VersionCollector implements SummaryCollector {
     const isComplete = inspection.isAtOneRevision && !inspection.isIncomplete && !byName.has(otherResources);
     return {
       resources,
+      compressed: this.compressed,
       customResources: [...definitions]
         .map(([resource, own]) => comparedWith(own, { resource, stored: byName.get(resource), isComplete }))
         .filter(

@@ -5,6 +5,7 @@ import { copiedText } from '../base/memory';
 import { visible } from '../base/safeText';
 import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { concealValue } from '../kubernetes/concealValue';
 import type { DecodedValue } from '../kubernetes/decodedValue';
 import { corruptedAt } from '../kubernetes/decodeValue';
@@ -107,6 +108,8 @@ export interface ObjectCells {
   readonly cells: readonly Cell[];
   /** If the object is unreadable, its first cell says so. */
   readonly health: ObjectHealth | 'unreadable';
+  /** Set if it is unreadable only for etcdscope, because the API server has compressed it. */
+  readonly isCompressed?: true;
   /**
    * For `matchesSelector`. They are hostile text. Undefined if the object is unreadable, or if they were not requested.
    */
@@ -183,6 +186,9 @@ export function createCellMaker(settings: CellSettings): CellMaker {
       const name = path.slice(slash + 1);
       if (value === undefined) {
         return markUnreadable(layout, namespace, name, '<unreadable>');
+      }
+      if (isCompressedObject(value)) {
+        return { ...markUnreadable(layout, namespace, name, '<compressed>'), isCompressed: true };
       }
       // A definition can name any field as a column.
       const needsConcealing = hidesFields && !settings.isConcealed && !isEncryptedAtRest(value);

@@ -1,6 +1,7 @@
 /** The label of a value that is encrypted at rest. */
 
 import { bytesFromText, latin1FromBytes, textFromBytes } from '../base/bytes';
+import { compressedPrefix } from './compressedStorage';
 import { WireReader } from './wireFormat';
 
 /**
@@ -201,6 +202,7 @@ export function hasAt(bytes: Uint8Array, start: number, end: number, prefix: Uin
 const beginnings: readonly Uint8Array[] = [
   ...['k8s\0', '{"', 'apiVersion:', 'kind:'].map(bytesFromText),
   Uint8Array.of(0xd9, 0xd9, 0xf7),
+  compressedPrefix,
 ];
 
 /** Returns true if a plaintext begins like an object that an API server stores. */

@@ -3,6 +3,7 @@
 import { createHmac } from 'node:crypto';
 import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../base/bytes';
 import { readAtRestNames } from './atRestLabel';
+import { compressedPrefix, isCompressedObject } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { decodeValue } from './decodeValue';
 import { hideCredentials } from './hideCredentials';
@@ -125,7 +126,7 @@ const secretFields = new Set(['binaryData', lastApplied]);
  * Returns a value in which each secret is replaced: the data and annotations of Secrets, `last-applied-configuration`,
  * fields, variables and keys whose names indicate a secret, texts that contain one (also in base64, compressed or as
  * JSON), their copies, and all bytes that are not text. Objects come back as JSON, unless nothing in them is hidden. An
- * encrypted value keeps only its label. Never throws.
+ * encrypted value keeps only its label, and a compressed object only its prefix. Never throws.
  */
 export function concealValue(
   key: Uint8Array,
@@ -138,6 +139,9 @@ export function concealValue(
   const label = readAtRestNames(value);
   if (label) {
     return label.problem ? hidden() : concatBytes(value.subarray(0, label.bodyStart), hidden());
+  }
+  if (isCompressedObject(value)) {
+    return concatBytes(compressedPrefix, hidden());
   }
   if (value.length > maxSize) {
     return hidden();

@@ -2,6 +2,7 @@
 
 import { startsWithBytes, textFromBytes } from '../base/bytes';
 import { isEncryptedAtRest, isReadableAtRest, readAtRestNames } from './atRestLabel';
+import { isCompressedObject } from './compressedStorage';
 import type { DecodedValue } from './decodedValue';
 import { decodeMessage, decodeMetadata } from './decodeMessage';
 import { readCbor, selfDescribedCbor } from './internal/cbor/cborReader';
@@ -41,6 +42,9 @@ const lowControlCharacters = /[^\P{Cc}\t\n\r\u007f-\u009f]/u;
  * @param _key the value's key. The format is detected from the bytes alone; decryption will need the key.
  */
 export function decodeValue(_key: Uint8Array, value: Uint8Array): DecodedValue {
+  if (isCompressedObject(value)) {
+    return { format: 'kubernetes-compressed', value };
+  }
   if (value.length > maxDecoded) {
     return { format: 'binary', value, problem: { code: 'tooLarge', offset: maxDecoded } };
   }
@@ -201,7 +205,7 @@ function decodeBinary(value: Uint8Array): DecodedValue {
 
 /**
  * Returns the offset at which a value cannot be decoded as an object; undefined if it can, or if the value is
- * encrypted. A value with the label of an encrypted value but readable content is corrupted as well. Only an API server
+ * encrypted or compressed. A value with the label of an encrypted value but readable content is corrupted as well. Only an API server
  * proves whether it can read a value, so texts about such values name the command that shows it before they recommend
  * any change.
  *
@@ -210,6 +214,9 @@ function decodeBinary(value: Uint8Array): DecodedValue {
 export function corruptedAt({ format, apiVersion, kind, problem, value }: DecodedValue): number | undefined {
   if (format === 'encrypted') {
     return isReadableAtRest(value) ? 0 : undefined;
+  }
+  if (format === 'kubernetes-compressed') {
+    return undefined;
   }
   if (problem) {
     return corruptions.has(problem.code) ? problem.offset : undefined;
@@ -230,7 +237,7 @@ export function corruptedObjectAt(described: RegistryKey | undefined, decoded: D
 
 /** Returns true for a value that is no object, and does not look like a damaged one. */
 export function isForeign({ kind, problem, format }: DecodedValue): boolean {
-  return kind === undefined && !problem && format !== 'encrypted';
+  return kind === undefined && !problem && format !== 'encrypted' && format !== 'kubernetes-compressed';
 }
 
 const openingBrace = 0x7b;

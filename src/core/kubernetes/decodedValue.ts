@@ -29,6 +29,8 @@ export function layersText(layers: readonly LayerKind[]): string {
 export type ValueFormat =
   /** A Kubernetes object in its protobuf envelope, `k8s\0`. */
   | 'kubernetes-protobuf'
+  /** A Kubernetes object that its API server has compressed, `\0k8s`. It is not decoded, and is not corrupted. */
+  | 'kubernetes-compressed'
   /** JSON text: custom resources, and any other valid JSON that begins with `{` or `[`. */
   | 'json'
   /**

@@ -62,7 +62,7 @@ export interface Manifest {
 }
 
 /**
- * Why a value has no manifest: it is `noObject` of Kubernetes, `encrypted`, `damaged`, or of an `unknownKind`;
+ * Why a value has no manifest: it is `noObject` of Kubernetes, `encrypted`, `compressed`, `damaged`, or of an `unknownKind`;
  * Kubernetes has `made` the object and makes it anew; it is `finished`, so that applying it would run it again; or it
  * is `deceptive`: `kubectl` would create something else than what is stored under this key. `compacted` values can no
  * longer be read.
@@ -70,6 +70,7 @@ export interface Manifest {
 export type OmissionReason =
   | 'noObject'
   | 'encrypted'
+  | 'compressed'
   | 'damaged'
   | 'unknownKind'
   | 'made'
@@ -89,6 +90,9 @@ export function manifestOf(
 ): Manifest | Omission {
   if (format === 'encrypted') {
     return { omitted: 'encrypted' };
+  }
+  if (format === 'kubernetes-compressed') {
+    return { omitted: 'compressed' };
   }
   if (problem) {
     return { omitted: 'damaged' };

@@ -10,6 +10,7 @@ import { type PastKey, readPast, readPastKeys } from '../keyspace/keyReads';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
+import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { corruptedAt, decodeValue, decodeValueMetadata } from '../kubernetes/decodeValue';
 import { isEditError, placeOfKey } from '../kubernetes/editError';
 import {
@@ -76,7 +77,7 @@ const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 /** Reads the links of an object from its stored value. */
 export function linksOf(value: Uint8Array): ObjectLinks {
-  if (isEncryptedAtRest(value)) {
+  if (isEncryptedAtRest(value) || isCompressedObject(value)) {
     return { owners: [], isManaged: false, isUnreadable: true };
   }
   const { uid, ownerReferences, labels, annotations, deletionTimestamp } = decodeValueMetadata(value) ?? {};
@@ -223,7 +224,7 @@ export interface ObjectSource {
 /** Maximum length of a name in characters. Those of Kubernetes have at most 253. */
 const maxName = 1024;
 
-/** Returns what an object says; undefined if it is encrypted or corrupted. */
+/** Returns what an object says; undefined if it is encrypted, compressed or corrupted. */
 export async function factsIn<Facts>(
   { codec }: ObjectSource,
   { key, value }: Pick<KeyValue, 'key' | 'value'>,

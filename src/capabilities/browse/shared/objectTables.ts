@@ -14,6 +14,7 @@ import type { JsonObject } from '../../../core/kubernetes/json';
 import { matchesSelector } from '../../../core/kubernetes/objectKinds';
 import type { TableWidth } from '../../../core/kubernetes/tableLayout';
 import { cellText } from '../../../core/kubernetes/tableLayout';
+import { compressedObjectsText } from '../../../report/compressedTexts';
 import { keysText } from '../../../report/messageText';
 import type { RunContext } from '../../capability';
 import { readerAt } from '../../keyContent';
@@ -79,13 +80,34 @@ export async function readObjectTables(
   for (const directory of request.directories) {
     tables.push(await reading.readTable(directory));
   }
-  const { revision = await currentRevision(reader, context), isPartial, unreadable } = reading;
-  noteOmissions(unreadable, isPartial, context);
+  const { revision = await currentRevision(reader, context), isPartial, unread } = reading;
+  noteOmissions(unread, isPartial, context);
   return { source: sourceFacts(source, revision), tables, time, isPartial };
 }
 
-/** Adds the gaps of a table to its answer. @param unreadable How many of its objects cannot be read. */
-export function noteOmissions(unreadable: number, isPartial: boolean, context: RunContext): void {
+/** Counts the objects of a table that cannot be read, by the reason. */
+export class UnreadObjects {
+  unreadable = 0;
+  compressed = 0;
+
+  add({ health, isCompressed }: ObjectCells): void {
+    if (isCompressed) {
+      this.compressed++;
+    } else if (health === 'unreadable') {
+      this.unreadable++;
+    }
+  }
+}
+
+/** Adds the gaps of a table to its answer. */
+export function noteOmissions(
+  { unreadable, compressed }: UnreadObjects,
+  isPartial: boolean,
+  context: RunContext,
+): void {
+  if (compressed > 0) {
+    context.completeness?.omit(compressedObjectsText(compressed));
+  }
   if (unreadable > 0) {
     context.completeness?.omit(
       l10n.t(
@@ -171,7 +193,7 @@ class SharedTexts {
 class TableReading {
   revision: bigint | undefined;
   isPartial = false;
-  unreadable = 0;
+  readonly unread = new UnreadObjects();
   private rowsLeft: number;
 
   constructor(
@@ -212,9 +234,7 @@ class TableReading {
     for await (const { page, keys, results } of mapPages(walkSpans(this.reader, [span], options), objectRows)) {
       this.revision = page.revision;
       for (const [index, object] of results.entries()) {
-        if (object.health === 'unreadable') {
-          this.unreadable++;
-        }
+        this.unread.add(object);
         if (!isSelected(object, this.request)) {
           continue;
         }

@@ -14,6 +14,7 @@ import {
 import { Deadline } from '../../../core/health/memberState';
 import type { LeftoverReason } from '../../../core/inspection/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
+import { compressedObjectsText } from '../../../report/compressedTexts';
 import type { RunContext } from '../../capability';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
@@ -34,7 +35,7 @@ const maxRoundTrips = 100;
 export async function findObjectProblems(
   source: ClusterSource,
   { kubernetes, quorum }: HealthFacts,
-  { signal, decrypt, atRest }: RunContext,
+  { signal, decrypt, atRest, completeness }: RunContext,
 ): Promise<Fact<ObjectProblems> | undefined> {
   if (!kubernetes?.value || quorum?.isProven === false) {
     return undefined;
@@ -53,7 +54,10 @@ export async function findObjectProblems(
       findLeftoversIn(source, atRest, { ...options, signal: limited }),
     ),
   );
-  return mapFact(found, ({ leftovers, terminating, encrypted, isEachChecked }) => {
+  return mapFact(found, ({ leftovers, terminating, encrypted, compressed, isEachChecked }) => {
+    if (compressed > 0) {
+      completeness?.omit(compressedObjectsText(compressed));
+    }
     const objectsWith = (wanted: LeftoverReason) =>
       leftovers
         .filter(({ reason }) => reason === wanted)
@@ -80,6 +84,7 @@ export async function findObjectProblems(
       isWhole:
         isEachChecked &&
         encrypted.count === 0 &&
+        compressed === 0 &&
         objectsWith('undecryptable').length === 0 &&
         !isPartlyReadable(source),
     });

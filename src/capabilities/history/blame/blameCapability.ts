@@ -10,6 +10,7 @@ import { fieldHistory, fieldName, leafPaths } from '../../../core/kubernetes/fie
 import { isCompanion } from '../../../core/kubernetes/fieldChanges';
 import { writeJson } from '../../../core/kubernetes/renderValue';
 import { buildTable } from '../../../report/buildTable';
+import { compressedObjectText } from '../../../report/compressedTexts';
 import { keyFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -54,7 +55,7 @@ interface BlamedField {
 export interface Blame {
   readonly source: SourceFacts;
   readonly key: Uint8Array;
-  readonly content: 'missing' | 'noFields' | 'fields';
+  readonly content: 'missing' | 'compressed' | 'noFields' | 'fields';
   readonly fields: Listed<BlamedField>;
   /** True if the input selects fields. The report then lists all their values. */
   readonly isChosen: boolean;
@@ -112,6 +113,9 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
 function classifyContent(newest: WrittenState | undefined): Blame['content'] {
   if (!newest) {
     return 'missing';
+  }
+  if (newest.decoded?.format === 'kubernetes-compressed') {
+    return 'compressed';
   }
   return newest.concealed() === undefined ? 'noFields' : 'fields';
 }
@@ -183,6 +187,7 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
   const names = { key: keyText(key), count: numberText(fields.total) };
   const sentences = {
     missing: l10n.t("'{key}' does not exist", names),
+    compressed: compressedObjectText(),
     noFields: l10n.t("'{key}' has no fields to list: it is not an object, or is encrypted, secret or too large", names),
     fields: l10n.t("Fields of '{key}': {count}", names),
   };

@@ -45,8 +45,10 @@ export interface Timeline extends ChangeTimeline, Waiting {
   readonly focusKind?: string | undefined;
   /** True for a Pod that is ready. */
   readonly isFocusReady?: true | undefined;
-  /** True if it is encrypted or corrupted. */
+  /** True if it is encrypted, compressed or corrupted. */
   readonly isFocusUnread?: boolean;
+  /** Set if the API server has compressed it. */
+  readonly isFocusCompressed?: true | undefined;
   /** Set if the health check finds a restore that has not raised the revision. */
   readonly followsRestore?: true | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
@@ -209,7 +211,12 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
   if (timeline.isFocusUnread && problems.length === 0) {
     return {
       level: 'warning',
-      sentence: l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
+      sentence: timeline.isFocusCompressed
+        ? l10n.t(
+            '{0} cannot be checked: the API server has compressed it, and etcdscope cannot read that format yet',
+            focus ?? '',
+          )
+        : l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
       detail,
     };
   }

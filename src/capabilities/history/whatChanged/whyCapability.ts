@@ -5,6 +5,7 @@ import { isStoppedController } from '../../../core/inspection/concern';
 import { ObjectReader } from '../../../core/inspection/objectReader';
 import { findWaiting } from '../../../core/inspection/whatChanged';
 import { readKey } from '../../../core/keyspace/keyReads';
+import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
 import { kindOfKey } from '../../../core/kubernetes/objectKinds';
@@ -15,6 +16,7 @@ import { isConditionTrue } from '../../../core/kubernetes/tableLayout';
 import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
+import { readShownContent } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
 import { namespaceFields, objectField } from '../../nameFields';
 import { currentStore, type Source } from '../../source';
@@ -63,6 +65,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {
       isFocusUnread: !state,
+      isFocusCompressed: isCompressedObject(await readShownContent(stored, context)) || undefined,
       followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
       ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
       ...timeline,

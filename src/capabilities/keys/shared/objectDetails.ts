@@ -1,6 +1,7 @@
 import { textFromBytes } from '../../../core/base/bytes';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
+import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
 import { corruptedObjectAt, decodeValue, decodeValueMetadata, looksCutOff } from '../../../core/kubernetes/decodeValue';
 import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
@@ -32,6 +33,8 @@ export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> 
   readonly isDecrypted?: boolean;
   /** True if it cannot be decoded, so that an API server can probably not read it either. */
   readonly isCorrupted?: boolean;
+  /** True if the API server has compressed it, so that it has no other details. */
+  readonly isCompressed?: boolean;
 }
 
 /**
@@ -48,6 +51,10 @@ export function detailsOfValue(
   value: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
 ): ObjectDetails | undefined {
+  if (isCompressedObject(value)) {
+    const isSecret = describeRegistryKey(key, etcdPrefixes)?.what === 'secret';
+    return { isCompressed: true, ...(isSecret && { isPlaintextSecret: true }) };
+  }
   // Protobuf envelopes and encrypted values both begin with "k".
   if (value[0] !== firstOfProtobuf && value.length > maxParsed) {
     return undefined;

@@ -4,6 +4,7 @@ import { shellWord } from '../../../core/base/safeText';
 import { keepingBytes, usesPowerShell } from '../../../core/base/thisMachine';
 import type { CustomResourceVersions } from '../../../core/inspection/storedVersions';
 import { isResourceName, objectCommands } from '../../../core/kubernetes/registryObjects';
+import { compressedObjectsText } from '../../../report/compressedTexts';
 import { counted, type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
 import { andMore, numberText } from '../../../report/messageText';
@@ -63,7 +64,7 @@ export function outdatedFinding(group: VersionGroup, { stored, current }: Upgrad
   };
 }
 
-export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
+export function unknownFinding(concerns: readonly FoundObjects[], compressed: number): Finding {
   const { count } = together(concerns);
   const items = concerns
     .slice(0, maxNamed)
@@ -75,15 +76,24 @@ export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
       l10n.t('{count} objects have no readable API version', { count }),
     ),
     items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: numberText(rest) })]] : items,
-    paragraphs: [
-      paragraph(
-        l10n.t(
-          'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, set the EncryptionConfiguration of the connection and check again.',
-        ),
-      ),
-    ],
+    paragraphs: explainUnknown(count, compressed).map(text => paragraph(text)),
     commands: [],
   };
+}
+
+/** @param compressed How many of the objects the API server has compressed. */
+function explainUnknown(count: number, compressed: number): readonly string[] {
+  if (compressed === 0) {
+    return [
+      l10n.t(
+        'They cannot be decoded, or are encrypted at rest with a key that this connection does not have. If they are encrypted, set the EncryptionConfiguration of the connection and check again.',
+      ),
+    ];
+  }
+  const others = l10n.t(
+    'The others cannot be decoded, or are encrypted at rest with a key that this connection does not have.',
+  );
+  return presentItems([compressedObjectsText(compressed), count > compressed && others]);
 }
 
 export function undefinedFinding(group: VersionGroup): Finding {

@@ -8,6 +8,7 @@ import type {
 } from '../../../core/inspection/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { about, type PlainButton } from '../../../report/buttons';
+import { compressedObjectsText } from '../../../report/compressedTexts';
 import {
   counted,
   gapText,
@@ -149,14 +150,17 @@ export function uncheckedText(encrypted: number): string {
 
 /** Returns the worst thing that is true. */
 function decideVerdict(check: LeftoverCheck): ReportView['verdict'] {
-  const { terminating, encrypted, keys } = check.report;
+  const { terminating, encrypted, compressed, keys } = check.report;
   const leftovers = certainLeftovers(check);
   const total = (some: readonly Leftover[]) => some.reduce((sum, { count }) => sum + count, 0);
-  const unchecked = encrypted.count > 0 ? uncheckedText(encrypted.count) : '';
+  const unchecked = presentItems([
+    encrypted.count > 0 && uncheckedText(encrypted.count),
+    compressed > 0 && compressedObjectsText(compressed),
+  ]);
   const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({
     level,
     sentence,
-    detail: [...details, unchecked].filter(Boolean).join(' '),
+    detail: [...details, ...unchecked].filter(Boolean).join(' '),
   });
   const count = total(leftovers);
   const leftOver = counted(count, l10n.t('1 leftover object'), count => l10n.t('{count} leftover objects', { count }));
@@ -206,7 +210,8 @@ function decideVerdict(check: LeftoverCheck): ReportView['verdict'] {
       ? verdict('information', l10n.t('There are no Kubernetes objects here'))
       : verdict('warning', l10n.t('No Kubernetes objects were found in the part that could be read'));
   }
-  const isEachSeen = isWhole(check) && !check.hasOtherRegistries && check.report.isEachChecked && encrypted.count === 0;
+  const isEachSeen =
+    isWhole(check) && !check.hasOtherRegistries && check.report.isEachChecked && unchecked.length === 0;
   return goodIfSeen(
     isEachSeen && check.isCurrent,
     { sentence: l10n.t('There are no leftovers'), detail: '' },

@@ -79,7 +79,7 @@ export async function definitionContent(
       hasGap(source, 'startsLate') && gapSentence('startsLate'),
       unread.length > 0 &&
         l10n.t(
-          'NOT INCLUDED, because they are encrypted or corrupted, so that their owners are unknown: {0}.',
+          'NOT INCLUDED, because etcdscope cannot read them, so that their owners are unknown: {0}.',
           namesOf(unread),
         ),
     ],

@@ -135,5 +135,8 @@ function ownsObjects({ apiVersion = '', kind = '' }: DecodedValue): boolean {
 }
 
 function isUnreadable({ format, object, problem }: DecodedValue): boolean {
-  return format !== 'encrypted' && (problem ? corruptions.has(problem.code) : !isJsonObject(object));
+  if (format === 'encrypted' || format === 'kubernetes-compressed') {
+    return false;
+  }
+  return problem ? corruptions.has(problem.code) : !isJsonObject(object);
 }

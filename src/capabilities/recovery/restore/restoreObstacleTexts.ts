@@ -57,7 +57,7 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
     jobs.length > 0 && l10n.t('Unfinished Jobs that RUN AGAIN: {0}.', namesOf(jobs)),
     cronJobs.length > 0 && l10n.t('CronJobs that start at once if they have missed a run: {0}.', namesOf(cronJobs)),
     unknown.length > 0 &&
-      l10n.t('Not checked for conflicts, because a value is encrypted or corrupted: {0}.', namesOf(unknown)),
+      l10n.t('Not checked for conflicts, because etcdscope cannot read a value: {0}.', namesOf(unknown)),
   ];
   return { lines: lines.filter(line => line !== false), conflicting: [...keysOf(conflicts), ...reclaimed] };
 }

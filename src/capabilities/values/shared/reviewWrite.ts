@@ -72,6 +72,11 @@ export async function reviewWrite(
   const isObject = isKubernetesObject(edited);
   const stored = values.stored && objectOf(decodeValue(key, values.stored));
   const described = describeRegistryKey(key, etcdPrefixes);
+  if (edited.format === 'kubernetes-compressed' && described) {
+    const remarks = await hazardRemarks(source, target, values);
+    const isRefused = remarks.some(({ level }) => level === 'refused');
+    return { objection: isRefused ? 'refused' : undefined, remarks, isKubernetes: true };
+  }
   const definition = await readDefinition(source, target);
   if (breaksList(key, edited, etcdPrefixes) || lacksVersion(definition, edited.apiVersion)) {
     return { objection: 'undecodable', remarks: [], isKubernetes: true };

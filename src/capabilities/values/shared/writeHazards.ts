@@ -71,6 +71,7 @@ export class WriteHazards {
   private readonly definitions = new Map<string, JsonObject>();
   private readonly losingVersions: Uint8Array[] = [];
   private readonly undecodable: Uint8Array[] = [];
+  private readonly compressed: Uint8Array[] = [];
   private readonly invalid: Uint8Array[] = [];
   private readonly services: Returning<readonly Address[]>[] = [];
   private readonly children = new Map<
@@ -130,7 +131,13 @@ export class WriteHazards {
       keys: this.invalid,
       sentence: invalidText(this.invalid),
     };
-    return [...found.flat(), invalid, finalizers].filter(hazard => hazard.keys.length > 0);
+    const compressed: Hazard = {
+      code: 'compressed',
+      isBlocking: false,
+      keys: this.compressed,
+      sentence: compressedText(this.compressed),
+    };
+    return [...found.flat(), invalid, compressed, finalizers].filter(hazard => hazard.keys.length > 0);
   }
 
   private async add({ key, value, before }: CheckedWrite): Promise<void> {
@@ -151,6 +158,10 @@ export class WriteHazards {
       return;
     }
     const decoded = decodeValue(key, plaintext);
+    if (decoded.format === 'kubernetes-compressed') {
+      this.compressed.push(key);
+      return;
+    }
     if (breaksList(key, decoded, etcdPrefixes)) {
       this.undecodable.push(key);
       return;
@@ -318,6 +329,13 @@ export class WriteHazards {
 async function isInvalid(object: JsonObject, stored: JsonObject | undefined): Promise<boolean> {
   const { refusals } = await validateInThread(object, stored);
   return refusals.length > 0;
+}
+
+function compressedText(keys: readonly Uint8Array[]): string {
+  return l10n.t(
+    'An API server has compressed {0}. etcdscope cannot read that format yet, so it copies the bytes without checking them. Only an API server that supports compressed storage can read them.',
+    namesOf(keys),
+  );
 }
 
 function invalidText(keys: readonly Uint8Array[]): string {

@@ -15,6 +15,7 @@ import { throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { startsOfLines } from '../../../core/base/regularFile';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
+import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
 import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { isEditError } from '../../../core/kubernetes/editError';
@@ -94,6 +95,9 @@ async function replaceInValue(
   const { key, value } = keyValue;
   if (isEncryptedAtRest(value)) {
     return undefined;
+  }
+  if (isCompressedObject(value)) {
+    return 'compressed';
   }
   const { content, layers } = unpackValue(value);
   const decoded = decodeValue(key, content);

@@ -191,6 +191,8 @@ function formatOf({ format, form, kind: storedKind, atRest }: DocumentFacts): st
   switch (format) {
     case 'kubernetes-protobuf':
       return kind ?? 'Kubernetes';
+    case 'kubernetes-compressed':
+      return l10n.t('Compressed Object');
     case 'json':
       return kind ?? 'JSON';
     case 'yaml':

@@ -19,6 +19,7 @@ import { renderHex } from '../../../core/kubernetes/renderValue';
 import { isSecretObject } from '../../../core/kubernetes/secretNames';
 import { formatOneLineJsonInThread, hasSecretInThread, renderInThread } from '../../../core/kubernetes/textThread';
 import { binaryLanguage } from '../../../manifest/ids';
+import { compressedObjectText } from '../../../report/compressedTexts';
 import { nameText, numberTexts, shortened } from '../../../report/messageText';
 import type { fromEncoding } from '../../shared/values/textEncoding';
 import { identityMismatches } from '../problems/identityMismatches';
@@ -228,6 +229,8 @@ function titleOf({ format, kind, atRest, value }: DecodedValue): string {
       return l10n.t('A Kubernetes object ({kind}) as a hex dump.', {
         kind: kind === undefined ? l10n.t('unknown kind') : nameText(kind),
       });
+    case 'kubernetes-compressed':
+      return wrapped(`${compressedObjectText()} ${l10n.t('This is a hex dump of its bytes.')}`);
     case 'cbor':
       return l10n.t('A CBOR value, as a hex dump.');
     case 'protobuf':

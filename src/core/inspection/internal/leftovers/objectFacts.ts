@@ -33,7 +33,16 @@ export const maxOwners = 20;
 const maxCause = 300;
 
 /** The bits of the first number of a summary. The second is the {@link shortUid}, the third the time of creation. */
-export const traits = { locked: 1, corrupted: 2, foreign: 4, leased: 8, metadata: 16, uid: 32, plaintext: 64 } as const;
+export const traits = {
+  locked: 1,
+  corrupted: 2,
+  foreign: 4,
+  leased: 8,
+  metadata: 16,
+  uid: 32,
+  plaintext: 64,
+  compressed: 128,
+} as const;
 
 export interface Owner {
   /** See {@link shortUid}. */
@@ -104,6 +113,7 @@ export function summarizeObject(
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;
   const bits =
     (corruptedAt(decoded) === undefined && !hasWrongFieldType(decoded) ? 0 : traits.corrupted) |
+    (decoded.format === 'kubernetes-compressed' ? traits.compressed : 0) |
     (isForeign(decoded) ? traits.foreign : 0) |
     (isEncryptedAtRest(value) ? 0 : traits.plaintext) |
     (lease === 0n ? 0 : traits.leased) |
