@@ -1,4 +1,5 @@
 import { latin1FromBytes } from '../../../base/bytes';
+import { isCompressedObject } from '../../../kubernetes/compressedStorage';
 
 /** New uids by the former ones. */
 export type UidReplacements = Pick<ReadonlyMap<string, string>, 'get' | 'size'>;
@@ -22,7 +23,8 @@ export function uidsIn(value: Uint8Array): ReadonlyMap<number, string> {
  * @returns the same array if the value names none of them.
  */
 export function replaceUids(value: Uint8Array, replacements: UidReplacements): Uint8Array {
-  if (replacements.size === 0 || value.length < uidLength) {
+  // Compressed bytes can contain a uid literally, and replacing it would break their checksum.
+  if (replacements.size === 0 || value.length < uidLength || isCompressedObject(value)) {
     return value;
   }
   const text = latin1FromBytes(value);
