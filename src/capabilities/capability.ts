@@ -27,6 +27,8 @@ export interface SnapshotFile {
   /** True if the file has changed since it was opened. */
   readonly isChanged?: boolean;
   readonly kine?: SnapshotSource['file']['kine'];
+  /** Absent if its keys were not opened. */
+  readonly opened?: SnapshotSource;
 }
 
 /** What a capability can need, by its name. */

@@ -192,7 +192,13 @@ function narrowSource(needs: keyof Sources, source: Source): Sources[keyof Sourc
   }
   if (needs === 'snapshot' && source.kind === 'snapshot') {
     const { file, integrity } = source;
-    return { configuration, databasePath: file.path, kine: file.kine, isChanged: integrity.change !== undefined };
+    return {
+      configuration,
+      databasePath: file.path,
+      kine: file.kine,
+      isChanged: integrity.change !== undefined,
+      opened: source,
+    };
   }
   throw new EtcdscopeError('input.wrongSource', { needs, name: configuration.name });
 }

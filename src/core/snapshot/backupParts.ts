@@ -338,8 +338,11 @@ const hour = 3_600_000;
 const zoneTolerance = 13 * hour;
 const dayTolerance = 37 * hour;
 
-/** A copy has the date of the copying, so a time in the name counts if it is earlier. */
-function findTime({ name, modifiedAt }: StoredFile): number | undefined {
+/**
+ * Returns when a backup was probably saved, in milliseconds since 1970. A copy has the date of the copying, so a time in
+ * the name counts if it is earlier.
+ */
+export function findTime({ name, modifiedAt }: Pick<StoredFile, 'name' | 'modifiedAt'>): number | undefined {
   const { time, tolerance } = readTimeInName(name);
   return modifiedAt !== undefined && time + tolerance < modifiedAt ? time : modifiedAt;
 }

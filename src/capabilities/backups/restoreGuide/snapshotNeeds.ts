@@ -18,7 +18,7 @@ import { firstNames } from '../../../report/messageText';
 import { knownRegistries } from '../../knownRegistries';
 
 /** A rotation leaves two or three. */
-const maxKeyNames = 20;
+export const maxKeyNames = 20;
 const maxNamedResources = 3;
 
 /** The further API servers of OpenShift keep their keys in Secrets, which are in the snapshot. */

@@ -3,11 +3,14 @@ import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { corruptionSentence } from '../../sourceFacts';
+import { describeRestoreFacts } from './restoreFacts';
 import { isCutOff, type StatusSubject, statusReport } from './statusReport';
 
 export interface Status {
   readonly subject: StatusSubject;
   readonly description: SnapshotDescription;
+  /** Its age and the encryption keys that it requires, as sentences. Only for agents. */
+  readonly restoreFacts?: readonly string[] | undefined;
 }
 
 export const snapshotStatusCapability: Capability<'snapshot', object, Status> = {
@@ -19,17 +22,22 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   forDataDirectories: 'diagnose',
   input: inputOf({}),
   run: async (
-    { configuration: { name, file }, databasePath, isChanged = false, kine },
+    { configuration: { name, file }, databasePath, isChanged = false, kine, opened },
     _input,
-    { signal, progress, completeness },
+    { signal, progress, completeness, conceal },
   ) => {
     const description = await describeSnapshot(databasePath, { signal, onProgress: progress });
     if (isCutOff(description) || description.digest === 'wrong' || description.extraBytes > 0) {
       completeness?.omit(corruptionSentence());
     }
-    return { subject: { name, path: file?.path ?? databasePath, isChanged, ...(kine && { kine }) }, description };
+    const subject = { name, path: file?.path ?? databasePath, isChanged, ...(kine && { kine }) };
+    const restoreFacts = conceal && opened ? await describeRestoreFacts(opened, signal) : undefined;
+    return { subject, description, restoreFacts };
   },
-  report: ({ subject, description }) => statusReport(subject, description),
+  report: ({ subject, description, restoreFacts = [] }) => {
+    const report = statusReport(subject, description);
+    return { ...report, verdict: { ...report.verdict, detail: [report.verdict.detail, ...restoreFacts].join(' ') } };
+  },
   formats: [
     jsonFormat(l10n.t('all numbers'), ({ subject, description }) => ({
       ...subject,

@@ -1,0 +1,64 @@
+/**
+ * What decides whether an intact snapshot is a useful backup. People get it from `snapshot check`, which agents cannot
+ * run, so an agent gets it with the status.
+ */
+
+import { stat } from 'node:fs/promises';
+import { basename } from 'node:path';
+import * as l10n from '@vscode/l10n';
+import { throwIfUnexpected } from '../../../core/base/errors';
+import { findTime } from '../../../core/snapshot/backupParts';
+import { durationText, shortened } from '../../../report/messageText';
+import { timeOfRevision } from '../../revisionTimes';
+import type { SnapshotSource } from '../../source';
+import { maxKeyNames, sampleEncryptedValues } from '../restoreGuide/snapshotNeeds';
+
+/**
+ * Returns sentences about the age of a snapshot and the encryption keys that it requires. Reads all of its values.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function describeRestoreFacts(
+  source: SnapshotSource,
+  signal: AbortSignal | undefined,
+): Promise<readonly string[]> {
+  return [await describeAge(source, signal), await describeRequiredKeys(source, signal)];
+}
+
+async function describeAge(
+  { reader, file, configuration }: SnapshotSource,
+  signal: AbortSignal | undefined,
+): Promise<string> {
+  const path = configuration.file?.path ?? file.path;
+  const ofContent = (await timeOfRevision(reader, file.revision, { signal }))?.from;
+  const modifiedAt = (await stat(path).catch(() => undefined))?.mtimeMs;
+  const time = ofContent ?? findTime({ name: basename(path), modifiedAt });
+  if (time === undefined) {
+    return l10n.t('Its age is unknown.');
+  }
+  if (time > Date.now()) {
+    return l10n.t('Its time is in the future, so its age is unknown. Check the clocks.');
+  }
+  const age = durationText(Math.max(Date.now() - time, 1000));
+  const basis = ofContent === undefined ? l10n.t('by the name or the date of its file') : l10n.t('by its content');
+  return l10n.t('It is {age} old, {basis}.', { age, basis });
+}
+
+async function describeRequiredKeys({ reader }: SnapshotSource, signal: AbortSignal | undefined): Promise<string> {
+  const samples = await sampleEncryptedValues(reader, signal).catch(
+    error => void throwIfUnexpected(error, 'cancelled'),
+  );
+  if (!samples) {
+    return l10n.t('Its values could not all be read, so it is unknown which encryption keys it requires.');
+  }
+  const { keyNames } = samples;
+  if (keyNames.length === 0) {
+    return l10n.t('No encrypted values were found in it.');
+  }
+  const names = keyNames.map(shortened).join(', ');
+  return keyNames.length < maxKeyNames
+    ? l10n.t('A restore requires these encryption keys: {0}. Whether you still have them was not checked.', names)
+    : l10n.t(
+        'A restore requires at least these encryption keys: {0}. Whether you still have them was not checked.',
+        names,
+      );
+}
