@@ -20,7 +20,17 @@ export class Concealer {
 
   /** Returns a value without its secrets. */
   async value(key: Uint8Array, plaintext: Uint8Array, wasEncrypted: boolean): Promise<Uint8Array> {
-    return this.remember(await concealInThread(key, plaintext, this.etcdPrefixes, { fingerprintKey, wasEncrypted }));
+    return (await this.conceal(key, plaintext, wasEncrypted)).value;
+  }
+
+  /** Like {@link value}, and also says whether anything was hidden. */
+  async conceal(
+    key: Uint8Array,
+    plaintext: Uint8Array,
+    wasEncrypted: boolean,
+  ): Promise<Omit<ConcealedValue, 'secrets'>> {
+    const concealed = await concealInThread(key, plaintext, this.etcdPrefixes, { fingerprintKey, wasEncrypted });
+    return { value: this.remember(concealed), hasHiddenParts: concealed.hasHiddenParts };
   }
 
   /** Like {@link value}, for a stored value that is only compared. A large one is hidden as a whole. */

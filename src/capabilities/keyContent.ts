@@ -98,10 +98,14 @@ export async function namedReader(
  * Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end
  * hides them.
  */
-export async function readShownContent(keyValue: KeyValue, { decrypt, conceal }: RunContext): Promise<Uint8Array> {
-  const { key, value } = keyValue;
-  const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : undefined;
-  return conceal?.value(key, plaintext ?? value, plaintext !== undefined) ?? plaintext ?? value;
+export async function readShownContent(keyValue: KeyValue, context: RunContext): Promise<Uint8Array> {
+  const plaintext = await readPlaintext(keyValue, context);
+  return context.conceal?.value(keyValue.key, plaintext, plaintext !== keyValue.value) ?? plaintext;
+}
+
+/** Returns a value decrypted if possible, and otherwise as it is stored. It has its secrets, so never show it. */
+export async function readPlaintext(keyValue: KeyValue, { decrypt }: RunContext): Promise<Uint8Array> {
+  return (isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined) ?? keyValue.value;
 }
 
 export const delimiterField = () =>

@@ -2,21 +2,18 @@
 import * as l10n from '@vscode/l10n';
 import { count, type Shape } from '../core/base/shape';
 import { numberTexts } from '../report/messageText';
-import type { Prose } from '../report/reportView';
 import { field } from './capability';
 
 export const defaultLimit = 100;
 const maxLimit = 10_000;
 const limit: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxLimit;
 
-export const limitField = () =>
-  field.count(
-    l10n.t(
-      'The maximum number of entries, up to {max}. Default: {usual}.',
-      numberTexts({ max: maxLimit, usual: defaultLimit }),
-    ),
-    limit,
-  );
+export const limitField = (
+  description = l10n.t(
+    'The maximum number of entries, up to {max}. Default: {usual}.',
+    numberTexts({ max: maxLimit, usual: defaultLimit }),
+  ),
+) => field.count(description, limit);
 
 export const pageFields = () => ({
   limit: limitField(),
@@ -30,7 +27,7 @@ export interface Listed<T> {
   total: number;
 }
 
-interface Page {
+export interface Page {
   readonly limit?: number | undefined;
   readonly skip?: number | undefined;
 }
@@ -49,8 +46,20 @@ export async function collectPage<T>(
   return listed;
 }
 
+/** The size and the place of a page. */
+type ListedCounts = Omit<Listed<unknown>, 'items'> & { readonly items: { readonly length: number } };
+
+/** Returns a headline that also says how much of its list is shown, if that is not all. */
+export function headlineWithPage(sentence: string, { items, total }: Pick<ListedCounts, 'items' | 'total'>): string {
+  if (items.length >= total) {
+    return sentence;
+  }
+  const numbers = numberTexts({ shown: items.length, total });
+  return l10n.t('{sentence} ({shown} of {total} are listed)', { ...numbers, sentence: sentence.replace(/\.$/, '') });
+}
+
 /** Returns a sentence that says which part of a list is shown; nothing if the list is complete. */
-export function pageText({ items: { length }, skip, total }: Listed<unknown>): Prose {
+export function pageText({ items: { length }, skip, total }: ListedCounts): readonly string[] {
   const numbers = { ...numberTexts({ shown: length, total }), next: String(skip + length) };
   if (skip + length < total) {
     return [l10n.t('{shown} of {total} are listed. For the next ones, skip {next}.', numbers)];

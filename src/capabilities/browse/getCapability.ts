@@ -9,6 +9,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { walkValues } from '../../core/keyspace/walkKeys';
 import { type AtRestNames, isEncryptedAtRest, readAtRestNames } from '../../core/kubernetes/atRestLabel';
 import { type DecodedValue, isLineWithEnd } from '../../core/kubernetes/decodedValue';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { isJsonObject, objectAt } from '../../core/kubernetes/json';
 import { matchesSelector, parseLabelSelector } from '../../core/kubernetes/objectKinds';
 import { describeRegistryKey } from '../../core/kubernetes/registryPath';
@@ -21,14 +22,15 @@ import { bytesText, keysText, nameText, numberText } from '../../report/messageT
 import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
-import { atField, readerAt, readShownContent } from '../keyContent';
+import { atField, readerAt, readPlaintext, readShownContent } from '../keyContent';
+import { limitField, pageFields } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
 import type { Named } from '../search/shared/resolveName';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { chooseEditMode } from '../values/shared/documentFormat';
 import { streamNames } from './listCapability';
-import { describeAges, formatObjectTables, objectTablesView } from './objectTablesView';
+import { describeAges, describePage, formatObjectTables, objectTablesView } from './objectTablesView';
 import type { ObjectTables, TableRequest } from './shared/objectTables';
 
 const maxSelectorLength = 2000;
@@ -42,6 +44,8 @@ const input = inputOf({
       typeof value === 'string' && value.length <= maxSelectorLength && parseLabelSelector(value) !== undefined,
   ),
   at: atField(),
+  ...pageFields(),
+  limit: limitField(l10n.t('The maximum number of rows of a table. Default: all in a terminal, and 100 for an agent.')),
   watch: field.flag(l10n.t('In a terminal: prints the table, and then a line for each change.')),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
 });
@@ -98,7 +102,11 @@ async function readValue(
   const { key } = stored;
   const { reader } = source;
   const value = await readShownContent(stored, context);
-  const content = decodeContent(key, value, reader.etcdPrefixes);
+  const shown = decodeContent(key, value, reader.etcdPrefixes);
+  // A concealed object is written anew, and would look intact.
+  const problem =
+    context.conceal && shown.kind ? decodeValue(key, await readPlaintext(stored, context)).problem : undefined;
+  const content = problem ? { ...shown, problem } : shown;
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
   return {
     source: sourceFacts(source, revision),
@@ -216,6 +224,7 @@ async function* streamTables(
   const request = { ...(named?.kind === 'directory' ? tableRequest(input, named) : rowRequest(source, input)), width };
   const throwIfMissing = () => request.key && run(source, input, context);
   if (input.watch) {
+    refusePage(input);
     await throwIfMissing();
     // It needs the texts of all errors, which would slow every other `get` down.
     const { watchObjectTable } = await import('./watchObjectTable');
@@ -223,7 +232,7 @@ async function* streamTables(
     return;
   }
   const result = await readTables(source, request, context);
-  if (result.tables.every(({ rows }) => rows.length === 0)) {
+  if (result.tables.every(({ total }) => total === 0)) {
     await throwIfMissing();
     context.warn?.(l10n.t('No objects were found.'));
     return;
@@ -232,7 +241,26 @@ async function* streamTables(
   if (note) {
     context.warn?.(note);
   }
+  notePage(result, input, context);
   yield* formatObjectTables(result);
+}
+
+/** Says which rows a stream has printed. A page that the user has asked for is not a gap of the answer. */
+function notePage(result: ObjectTables, { limit, skip }: Input, { warn, completeness }: RunContext): void {
+  for (const sentence of describePage(result)) {
+    if (limit === undefined && skip === undefined) {
+      completeness?.omit(sentence);
+    } else {
+      warn?.(sentence);
+    }
+  }
+}
+
+/** @throws EtcdscopeError `input.notOneObject`, because a script must not get more objects than it has asked for. */
+function refusePage({ key, limit, skip }: Input): void {
+  if (limit !== undefined || skip !== undefined) {
+    throw new EtcdscopeError('input.notOneObject', { name: key, reason: 'page' });
+  }
 }
 
 /**
@@ -250,8 +278,8 @@ function rowRequest({ etcdPrefixes }: Source, { key: name, at, selector }: Input
   return { directories: [keyFromInput(name.slice(0, name.lastIndexOf('/') + 1))], key, at };
 }
 
-function tableRequest({ at, selector }: Input, { key, directories = [key] }: Named): TableRequest {
-  return { directories, at, selector: selector === undefined ? undefined : parseLabelSelector(selector) };
+function tableRequest({ at, selector, limit, skip }: Input, { key, directories = [key] }: Named): TableRequest {
+  return { directories, at, limit, skip, selector: selector === undefined ? undefined : parseLabelSelector(selector) };
 }
 
 /** Yields the key, or the keys of the objects. */
@@ -260,10 +288,13 @@ async function* names(source: Source, input: Input, context: RunContext): AsyncG
     yield `${keyText((await run(source, input, context)).keyValue.key)}\n`;
     return;
   }
+  refusePage(input);
   const request = tableRequest(input, context.named);
   if (request.selector) {
     // A script could delete what it gets, so an object with unknown labels is omitted.
-    for (const { rows } of (await readTables(source, request, context)).tables) {
+    const result = await readTables(source, request, context);
+    notePage(result, input, context);
+    for (const { rows } of result.tables) {
       yield rows.map(({ key, health }) => (health === 'unreadable' ? '' : `${key}\n`)).join('');
     }
     return;
@@ -324,6 +355,7 @@ async function* streamList(
   input: Input,
   context: RunContext,
 ): AsyncGenerator<string> {
+  refusePage(input);
   const reader = await readerAt(source.reader, input.at, context);
   const { directories, selector } = tableRequest(input, named);
   const isJson = format === 'json';

@@ -13,7 +13,7 @@ import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyContent';
-import { defaultLimit, limitField } from '../listed';
+import { defaultLimit, headlineWithPage, limitField } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -113,7 +113,9 @@ export async function* streamNames(source: Source, input: Input, context: RunCon
     next = page.next;
   } while (next && input.limit === undefined);
   if (next) {
-    context.warn?.(l10n.t('There are more keys than the limit.'));
+    context.warn?.(
+      l10n.t("There are more keys than the limit. For the next ones, start at '{0}'.", keyText(next.from)),
+    );
   }
 }
 
@@ -124,13 +126,14 @@ function linesOf(keys: readonly Uint8Array[]): string {
 function listingView({ source, prefix, count, entries, next, note }: Listing): ReportView {
   const listed = entries.reduce((sum, entry) => sum + entry.count, 0);
   const names = { keys: keysText(count), prefix: keyText(prefix) };
+  const sentence = prefix.length === 0 ? names.keys : l10n.t("{keys} with the prefix '{prefix}'", names);
   return {
     ...sourceHeader(source),
     title: l10n.t('Keys'),
     ...(note && { notice: [note] }),
     verdict: {
       level: 'information',
-      sentence: prefix.length === 0 ? names.keys : l10n.t("{keys} with the prefix '{prefix}'", names),
+      sentence: headlineWithPage(sentence, { items: { length: listed }, total: count }),
       detail:
         listed < count && next
           ? l10n.t(

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { groupBy } from '../../core/base/collections';
+import { sumOf } from '../../core/base/collections';
 import { nameText, numberText } from '../../report/messageText';
 import type { ReportSection, ReportView } from '../../report/reportView';
+import { pageText } from '../listed';
 import { sourceHeader } from '../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
 import { AlignedLines } from './alignedLines';
@@ -21,23 +22,31 @@ export function describeAges({ time }: Pick<ObjectTables, 'time'>): string {
   return time === undefined ? '' : l10n.t('Ages count from {0}.', utcTimeText(time));
 }
 
+/** Returns a sentence that says which rows are listed and how to get the next ones; nothing if all are listed. */
+export function describePage({ tables, skip }: ObjectTables): readonly string[] {
+  const items = { length: sumOf(tables, ({ rows }) => rows.length) };
+  return pageText({ items, skip, total: sumOf(tables, ({ total }) => total) });
+}
+
+function describeCount({ resource, rows, total }: ObjectTable): string {
+  const count =
+    rows.length < total ? l10n.t('{0} of {1}', numberText(rows.length), numberText(total)) : numberText(total);
+  return `${nameText(resource)}: ${count}`;
+}
+
 const problemLabels = { bad: l10n.t('Unhealthy'), unreadable: l10n.t('Not readable'), warning: l10n.t('Warning') };
 
 export function objectTablesView(result: ObjectTables): ReportView {
-  const { tables } = result;
-  const byHealth = groupBy(
-    tables.flatMap(({ rows }) => rows),
-    ({ health }) => health,
-  );
-  const problems = (['bad', 'unreadable', 'warning'] as const).filter(health => byHealth.has(health));
-  const counts = problems.map(health => `${problemLabels[health]}: ${numberText(byHealth.get(health)?.length ?? 0)}.`);
+  const { tables, countsByHealth } = result;
+  const problems = (['bad', 'unreadable', 'warning'] as const).filter(health => countsByHealth[health]);
+  const counts = problems.map(health => `${problemLabels[health]}: ${numberText(countsByHealth[health] ?? 0)}.`);
   return {
     ...sourceHeader(result.source),
     title: l10n.t('Objects'),
     verdict: {
       level: problems.length > 0 ? 'warning' : 'information',
-      sentence: tables.map(({ resource, rows }) => `${nameText(resource)}: ${numberText(rows.length)}`).join(', '),
-      detail: [...counts, describeAges(result)].join(' ').trim(),
+      sentence: tables.map(describeCount).join(', '),
+      detail: [...counts, ...describePage(result), describeAges(result)].join(' ').trim(),
     },
     sections: tables.filter(({ rows }) => rows.length > 0).map(tableSection),
   };

@@ -6,6 +6,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/liveRows';
 import { endsConnection } from '../../core/etcd/watchKeys';
 import type { ObjectCells } from '../../core/inspection/valueTasks';
+import { numberText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { currentStore, type Source } from '../source';
 import { utcTimeText } from '../timeSpanTexts';
@@ -174,7 +175,12 @@ class WatchNotices {
       unread.add(object);
     }
     this.isFirst = false;
-    noteOmissions(unread, isPartial, context);
+    noteOmissions(unread, context);
+    if (isPartial) {
+      context.completeness?.omit(
+        l10n.t('Only the first {0} objects are watched. Name a namespace to watch others.', numberText(maxTableRows)),
+      );
+    }
     // The runner reports gaps at the end, which can be hours away.
     for (const gap of context.completeness?.sentences ?? []) {
       if (!this.reportedGaps.has(gap)) {

@@ -17,7 +17,7 @@ import type { ReportAction, ReportSection, ReportTable, ReportView } from '../..
 import { revisionText } from '../../report/revisionText';
 import { type Capability, field, inputOf, jsonFormat, type Medium, type RunContext } from '../capability';
 import { describing } from '../describeWrite';
-import { collectPage, type Listed, pageFields, pageText } from '../listed';
+import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -236,7 +236,7 @@ function historyReport(history: History, medium?: Medium): ReportView<HistoryBut
     title: l10n.t('History'),
     verdict: {
       level: 'information',
-      sentence: describeRevisionCount(key, writes.total),
+      sentence: headlineWithPage(describeRevisionCount(key, writes.total), writes),
       detail: presentItems([
         ...notes,
         statusWrites > 0 && l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites)),

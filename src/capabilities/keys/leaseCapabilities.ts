@@ -8,7 +8,7 @@ import { namesOf } from '../../report/keyInput';
 import { durationText, keysText, numberText } from '../../report/messageText';
 import { argument, type Capability, field, inputOf, jsonFormat, required } from '../capability';
 import { type ClusterChange, changeReport, noChange, questionOf } from '../clusterChange';
-import { collectPage, type Listed, pageFields, pageText } from '../listed';
+import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
 import type { ClusterSource } from '../source';
 import { writableCluster } from './shared/changedCluster';
 import { connectionLine, deletedList, kubernetesLine } from './shared/changeLines';
@@ -55,7 +55,11 @@ export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>
     return {
       title: leasesCapability.title,
       facts: [name],
-      verdict: { level: 'information', sentence: l10n.t('Leases: {0}', numberText(count)), detail },
+      verdict: {
+        level: 'information',
+        sentence: headlineWithPage(l10n.t('Leases: {0}', numberText(count)), leases),
+        detail,
+      },
       sections: leases.items.length > 0 ? [{ title: l10n.t('By Time Left'), text: pageText(leases), table }] : [],
       actions: [],
     };

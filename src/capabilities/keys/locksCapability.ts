@@ -8,7 +8,7 @@ import { prefixFromInput } from '../../report/keyInput';
 import { durationText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { argument, type Capability, field, inputOf, jsonFormat } from '../capability';
-import { collectPage, type Listed, pageFields, pageText } from '../listed';
+import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { clientText, type LockClient, noLocksText, positionText, readClients, readLocks } from './lockClients';
 
@@ -103,7 +103,9 @@ function locksView({ source, prefix, count, lacksLeases, clients }: FoundLocks):
     verdict: {
       level: 'information',
       sentence:
-        count === 0 ? noLocksText(prefix || source.name) : l10n.t('Locks and elections: {0}', numberText(count)),
+        count === 0
+          ? noLocksText(prefix || source.name)
+          : headlineWithPage(l10n.t('Locks and elections: {0}', numberText(count)), clients),
       detail: lacksLeases ? l10n.t('Some leases could not be read, so their time left is unknown.') : '',
     },
     sections: count === 0 ? [] : [{ title: l10n.t('Holders and Queues'), text: pageText(clients), table }],

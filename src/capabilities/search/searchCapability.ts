@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
-import type { RangeResult } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import { searchValues } from '../../core/inspection/searchValues';
 import { currentRevision, readKey } from '../../core/keyspace/keyReads';
@@ -14,15 +13,17 @@ import type { FoundLine } from '../../core/kubernetes/valueQuery';
 import { type ConditionProblem, fieldQueryOrProblem, type ValueQuery } from '../../core/kubernetes/valueQuery';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
-import type { ReportView } from '../../report/reportView';
+import type { ReportSection, ReportView } from '../../report/reportView';
 import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
-import { atField, namedReader, readShownContent } from '../keyContent';
-import { collectPage, type Listed, pageFields, pageText } from '../listed';
+import { atField, namedReader } from '../keyContent';
+import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { ConcealedValues } from './concealedValues';
 import { type KeyQuery, keyQuery } from './shared/keyQuery';
 import { noMatchReason } from './shared/noMatchReason';
+import type { KeyGroup } from './shared/skippedValues';
 import { allSearched, fieldHint, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
@@ -56,8 +57,8 @@ export interface Search {
   readonly matches: Listed<Match>;
   /** The numbers of values that were not searched, by the reason. */
   readonly unsearched: Unsearched;
-  /** True if secrets were hidden before the search. */
-  readonly isConcealed: boolean;
+  /** The keys of which parts were hidden from an agent before the search. Absent if there are none. */
+  readonly hidden?: KeyGroup | undefined;
   /** Set if nothing was found, and the text or the namespace can be wrong. */
   readonly hint?: string | undefined;
 }
@@ -69,7 +70,7 @@ async function* find(
   reader: KeyspaceReader,
   input: Input,
   context: RunContext,
-  onProgress: (unsearched: Search['unsearched']) => void,
+  onProgress: (unsearched: Unsearched, hidden: KeyGroup | undefined) => void,
 ): AsyncGenerator<Match> {
   const prefix = prefixFromInput(input.prefix ?? '');
   const { signal, progress } = context;
@@ -88,18 +89,24 @@ async function* find(
     return;
   }
   const options = readOptions(context);
-  const found = searchValues(context.conceal ? concealing(reader, context) : reader, queryOf(input), {
+  const scope = keyQuery('', reader.etcdPrefixes, input);
+  const isInScope = ({ key }: Match) => input.namespace === undefined || scope.matches(key);
+  const concealed = context.conceal && new ConcealedValues(context.conceal, context);
+  const found = searchValues(concealed?.wrap(reader) ?? reader, queryOf(input), {
     ...options,
     prefixes: [prefix],
+    onPage: keyValues => concealed?.noteSearched(keyValues.filter(isInScope)),
     onProgress: each => {
       options.onProgress?.(each);
       const { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue } = each;
-      onProgress({ locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue });
+      onProgress(
+        { locked, compressed, skipped, skippedKeys, notText, notTextKeys, withoutValue },
+        concealed?.hiddenKeys,
+      );
     },
   });
-  const scope = keyQuery('', reader.etcdPrefixes, input);
   for await (const { key, lines } of found) {
-    if (input.namespace === undefined || scope.matches(key)) {
+    if (isInScope({ key })) {
       yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
     }
   }
@@ -149,26 +156,6 @@ function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQue
   return query;
 }
 
-/**
- * Returns a reader whose values have no secrets. Hiding only the matching lines is not enough: whether a search matches
- * would reveal a secret, one character at a time.
- */
-function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader {
-  const concealed = async (result: RangeResult, keysOnly = false): Promise<RangeResult> => {
-    const keyValues = [];
-    for (const each of keysOnly ? [] : result.keyValues) {
-      keyValues.push(each.isValueMissing ? each : { ...each, value: await readShownContent(each, context) });
-    }
-    return keysOnly ? result : { ...result, keyValues };
-  };
-  return {
-    etcdPrefixes: reader.etcdPrefixes,
-    range: async (request, options) => concealed(await reader.range(request, options), request.keysOnly),
-    ranges: async (requests, options) =>
-      Promise.all((await reader.ranges(requests, options)).map((each, at) => concealed(each, requests[at]?.keysOnly))),
-  };
-}
-
 async function findHint(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
   // A prefix without current keys can have had some at an earlier revision.
   const options = { ...input, prefix: input.at === undefined ? input.prefix : undefined, signal };
@@ -184,20 +171,21 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   input,
   run: async (source, input, context) => {
     let unsearched = allSearched;
+    let hidden: KeyGroup | undefined;
     const reader = await namedReader(source.reader, input.at, context);
     const revision = await currentRevision(reader, context);
     const found = await collectPage(
-      find(reader, input, context, each => {
+      find(reader, input, context, (each, hiddenKeys) => {
         unsearched = each;
+        hidden = hiddenKeys?.count ? hiddenKeys : undefined;
       }),
       input,
     );
     const items = context.conceal ? found.items : await withoutSecretLines(reader, found.items, context);
     const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
-    const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
     const hint = matches.total === 0 ? await findHint(source, input, context) : undefined;
-    return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, isConcealed, hint };
+    return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, hidden, hint };
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,
@@ -222,25 +210,26 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   },
 };
 
-function searchView({ source, in: place, matches, unsearched, isConcealed, hint }: Search): ReportView {
-  const hidden = isConcealed ? [l10n.t('Secrets and binary values were not searched, because they are hidden.')] : [];
-  const items = [...unsearchedSentences(unsearched), ...hidden].map(text => [text]);
+function searchView({ source, in: place, matches, unsearched, hidden, hint }: Search): ReportView {
+  const items = unsearchedSentences(unsearched).map(text => [text]);
   const scopes = {
     keys: l10n.t('Only the names of keys were searched. To search their values, add {0}.', '--in values'),
     values: '',
     fields: fieldHint(),
   };
-  const isPartial = items.length > 0 || source.gap !== undefined;
+  const isPartial = items.length > 0 || hidden !== undefined || source.gap !== undefined;
+  const found = headlineWithPage(describeMatchCount(matches, isPartial), matches);
   return {
     ...sourceHeader(source),
     title: l10n.t('Search'),
     verdict: {
       level: 'information',
-      sentence: describeMatchCount(matches, isPartial),
+      sentence: hidden ? `${found}. ${describeHiddenCount(hidden)}` : found,
       detail: hint ?? (matches.total > 0 ? '' : scopes[place]),
     },
     sections: presentItems([
       items.length > 0 && { title: l10n.t('Not Searched'), items },
+      hidden && hiddenSection(hidden),
       matches.total > 0 && {
         title: l10n.t('Keys'),
         text: pageText(matches),
@@ -253,6 +242,31 @@ function searchView({ source, in: place, matches, unsearched, isConcealed, hint 
         ),
       },
     ]),
+  };
+}
+
+function describeHiddenCount({ count }: KeyGroup): string {
+  return count === 1
+    ? l10n.t('1 key has hidden parts that were not searched')
+    : l10n.t('{0} keys have hidden parts that were not searched', numberText(count));
+}
+
+function hiddenSection({ count, first }: KeyGroup): ReportSection {
+  const sentences = presentItems([
+    l10n.t(
+      'Secrets, binary values and files that mention a secret are hidden from agents. These keys may or may not contain a match. A person can search them with etcdscope search.',
+    ),
+    first.length < count &&
+      l10n.t(
+        '{0} of {1} are listed. To list others, search with a prefix or a namespace.',
+        numberText(first.length),
+        numberText(count),
+      ),
+  ]);
+  return {
+    title: l10n.t('Keys with Hidden Parts'),
+    text: [sentences.join(' ')],
+    items: first.map(key => [{ code: keyText(key) }]),
   };
 }
 

@@ -20,7 +20,7 @@ import type { ReportView } from '../../report/reportView';
 import { jsonLine } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { describeWrite } from '../describeWrite';
-import { collectPage, type Listed, limitField, pageText } from '../listed';
+import { collectPage, headlineWithPage, type Listed, limitField, pageText } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import { resolveRevision } from '../resolveRevision';
 import type { ClusterSource } from '../source';
@@ -264,12 +264,16 @@ function watchedReport({ name, seconds, writes, isInterrupted, notes }: Watched)
     facts: [name],
     verdict: {
       level: isInterrupted ? 'warning' : 'information',
-      sentence: l10n.t('Writes received in {seconds} s: {count}', numberTexts({ seconds, count: writes.total })),
+      sentence: headlineWithPage(
+        l10n.t('Writes received in {seconds} s: {count}', numberTexts({ seconds, count: writes.total })),
+        writes,
+      ),
       detail: isInterrupted ? interruptedText() : notes.join(' '),
     },
     sections: [
       {
         title: isCut ? l10n.t('The First {0}', numberText(writes.items.length)) : l10n.t('Writes'),
+        text: isCut ? [l10n.t('To list more, watch again with a higher limit or a longer prefix.')] : undefined,
         table: buildTable(writes.items, writeColumns),
       },
     ].filter(() => writes.total > 0),

@@ -151,6 +151,8 @@ const secrets = bytesFromText('/secrets');
 export interface SearchValuesOptions extends Omit<ReadOptions, 'onProgress'> {
   /** Protobuf messages of these types are searched as their documents show them. */
   readonly messageTypeOf?: MessageTypeOf;
+  /** Called once with each page of keys, before the query is applied. The next page can overwrite their bytes. */
+  readonly onPage?: (keyValues: readonly KeyValue[]) => void;
   /** Called after each page of keys. */
   readonly onProgress?: (progress: ValuesProgress) => void;
 }
@@ -167,7 +169,7 @@ export async function* searchValues(
   query: ValueQuery,
   options: SearchValuesOptions = {},
 ): AsyncGenerator<FoundValue, void, undefined> {
-  const { onProgress, messageTypeOf, ...readOptions } = options;
+  const { onPage, onProgress, messageTypeOf, ...readOptions } = options;
   const filter = new RawFilter(query);
   if (query.kind !== 'field') {
     // Fails before anything is read.
@@ -179,6 +181,7 @@ export async function* searchValues(
   let compressed = 0;
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue } of pages) {
+    onPage?.(keyValues);
     const { candidates, lockedInPage, compressedInPage } = await selectCandidates(reader, keyValues, filter, {
       decrypt: options.decrypt,
       messageTypeOf,

@@ -8,9 +8,9 @@ import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { isCompressedObject } from '../kubernetes/compressedStorage';
 import { concealValue } from '../kubernetes/concealValue';
 import type { DecodedValue } from '../kubernetes/decodedValue';
-import { corruptedAt } from '../kubernetes/decodeValue';
 import { type JsonObject, type JsonValue, objectAt } from '../kubernetes/json';
 import { ageTable, decodeForTable, findBuiltInTable, readCustomTable, summarizeRow } from '../kubernetes/kubectlTables';
+import { isUndecodable } from '../kubernetes/objectParts';
 import { describeRegistryKey, type EtcdPrefixes } from '../kubernetes/registryPath';
 import { isSecretName } from '../kubernetes/secretNames';
 import { shownMessage } from '../kubernetes/shownValue';
@@ -141,8 +141,12 @@ export interface CellMaker {
   readonly columns: readonly LayoutColumn[];
   /** True for Events, whose names say nothing. */
   readonly hidesName: boolean;
-  /** Takes a key below the directory. @param value Undefined if the source lacks it. */
-  makeCells(key: Uint8Array, value: Uint8Array | undefined): ObjectCells;
+  /**
+   * Takes a key below the directory.
+   * @param value Undefined if the source lacks it.
+   * @param isConcealed True if its secrets were replaced by texts, which need not fit the types of their fields.
+   */
+  makeCells(key: Uint8Array, value: Uint8Array | undefined, isConcealed?: boolean): ObjectCells;
 }
 
 /** The message of an Event has up to 1 KiB. */
@@ -179,7 +183,7 @@ export function createCellMaker(settings: CellSettings): CellMaker {
   return {
     columns: layout.columns.map(({ title, isWide }) => ({ title: cleanText(title), isWide })),
     hidesName: layout.hidesName ?? false,
-    makeCells(key, value) {
+    makeCells(key, value, isConcealed = false) {
       const path = keyText(key).slice(directoryText.length);
       const slash = path.indexOf('/');
       const namespace = slash < 0 ? '' : cleanText(path.slice(0, slash));
@@ -195,7 +199,7 @@ export function createCellMaker(settings: CellSettings): CellMaker {
       const shown = needsConcealing ? concealValue(key, value, etcdPrefixes, { replacement: () => '…' }) : value;
       const decoded = decodeForTable(fields, shown);
       const { object, format } = decoded;
-      if (object === undefined || corruptedAt(decoded) !== undefined) {
+      if (object === undefined || (!isConcealed && isUndecodable(decoded))) {
         return markUnreadable(layout, namespace, name, format === 'encrypted' ? '<encrypted>' : '<unreadable>');
       }
       const { cells, health = 'neutral' } = summarizeRow(layout, object);

@@ -25,6 +25,7 @@ import {
 } from './secretNames';
 import { lastApplied } from './shownValue';
 import { decodeContent, unpackValue } from './unpackValue';
+import { hasEnvelope } from './wireFormat';
 
 /** Shorter values are too often ordinary words. */
 const minLength = 8;
@@ -440,6 +441,8 @@ export interface ConcealedValue {
   readonly value: Uint8Array;
   /** What was hidden, to hide its copies in the rest of an answer. */
   readonly secrets: readonly string[];
+  /** True if `value` lacks any content of the original. */
+  readonly hasHiddenParts: boolean;
 }
 
 /** Returns the text that stands for a secret. It is equal for equal secrets. */
@@ -455,9 +458,13 @@ export function concealFromAgent(
   { fingerprintKey, ...options }: Fingerprinting,
 ): ConcealedValue {
   const copies = new SecretCopies();
-  const replacement = (secret: Uint8Array) => fingerprint(secret, fingerprintKey);
-  return {
-    value: concealValue(key, value, etcdPrefixes, { ...options, replacement, copies, hidesOpaque: true }),
-    secrets: copies.all,
+  let isReplaced = false;
+  const replacement = (secret: Uint8Array) => {
+    isReplaced = true;
+    return fingerprint(secret, fingerprintKey);
   };
+  const concealed = concealValue(key, value, etcdPrefixes, { ...options, replacement, copies, hidesOpaque: true });
+  // Protobuf is also written anew to drop its unknown or corrupted fields.
+  const hasLostFields = hasEnvelope(value) && concealed !== value;
+  return { value: concealed, secrets: copies.all, hasHiddenParts: isReplaced || hasLostFields };
 }

@@ -474,9 +474,12 @@ export function findBuiltInTable({ resource, what }: RegistryKey): TableLayouts 
   return what === 'customResource' ? undefined : tables.get(resource);
 }
 
-/** Decodes the fields of a table, and checks the others. Never write the result back. */
+/**
+ * Decodes the fields of a table, and checks all others: one invalid byte in managedFields makes the API server fail to
+ * list the resource. Never write the result back.
+ */
 export function decodeForTable(fields: FieldSelection, value: Uint8Array): DecodedValue {
-  return decodePartly(value, fields, 'structure');
+  return decodePartly(value, fields, 'everything');
 }
 
 /** Like the `summarize` of a layout, with the state of an object whose table does not show that it is being deleted. */

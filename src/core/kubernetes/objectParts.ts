@@ -3,7 +3,7 @@
 import { bytesFromText, textFromBytes } from '../base/bytes';
 import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../base/keyValue';
 import type { DecodedValue } from './decodedValue';
-import { decodeValue } from './decodeValue';
+import { corruptedAt, decodeValue } from './decodeValue';
 import { fieldsByName, isGoBase64 } from './internal/encode/readObject';
 import { parseInstant } from './internal/encode/readTime';
 import { isJsonObject, type JsonObject, type JsonValue, listAt, objectAt, objectsAt, textAt } from './json';
@@ -159,6 +159,11 @@ export function withEntry(object: JsonValue | undefined, name: string, bytes: Ui
 export function hasWrongFieldType({ format, apiVersion = '', kind = '', object }: DecodedValue): boolean {
   const type = format === 'kubernetes-protobuf' ? undefined : findKind(apiVersion, kind);
   return type !== undefined && !fitsMessage(type, object);
+}
+
+/** Returns true if the API server can probably not decode a value. Tables, the tree and Find Leftovers all ask this. */
+export function isUndecodable(decoded: DecodedValue): boolean {
+  return corruptedAt(decoded) !== undefined || hasWrongFieldType(decoded);
 }
 
 /** The decoder has limited the depth of the value. */

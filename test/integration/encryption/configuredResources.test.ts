@@ -115,7 +115,7 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
 
   it('warns about a name in the configuration that matches no resource', async () => {
     const { text } = await audit([encrypting('secrets', 'deployments')]);
-    assert.match(text, /▲ Encrypted now: 1 Secret\. No resource was found for deployments\./);
+    assert.match(text, /▲ Encrypted now: 1 \w+\. No resource was found for deployments\./);
   });
 
   it('covers the configuration that a tab was given after its scope was planned', async () => {

@@ -62,7 +62,7 @@ for (const isEncrypted of [false, true]) {
       'leftovers',
       'search nginx --in values',
       'search spec.replicas>1 --in fields',
-      'upgrade-check kubernetes --release 1.37',
+      'upgrade-check kubernetes 1.37',
       'manifests /registry/deployments/',
       `blame ${path}`,
       `why ${path}`,
@@ -115,7 +115,7 @@ for (const isEncrypted of [false, true]) {
       await run('export', '/registry/deployments/', '--out', file);
       const revision = String(await currentRevision(store));
       for (const command of [
-        ['restore', path, '--at', revision],
+        ['restore', path, '--revision', revision, '--wait', '0'],
         ['import', file],
       ]) {
         await store.deletePrefix(key);

@@ -21,7 +21,7 @@ import type { JsonValue } from '../../../core/kubernetes/json';
 import { findBuiltInTable } from '../../../core/kubernetes/kubectlTables';
 import { describeRegistryKey, registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { RunContext } from '../../capability';
-import { readShownContent } from '../../keyContent';
+import { readPlaintext, readShownContent } from '../../keyContent';
 import { definitions } from '../../search/resourceDirectories';
 
 export interface ObjectRows extends Pick<CellMaker, 'columns' | 'hidesName'>, ValueWork<ObjectCells> {
@@ -29,6 +29,8 @@ export interface ObjectRows extends Pick<CellMaker, 'columns' | 'hidesName'>, Va
   readonly resource: string;
   /** Takes a key below the directory, and decrypts its value if possible. @throws EtcdscopeError `cancelled`. */
   summarize(stored: KeyValue): ObjectCells | Promise<ObjectCells>;
+  /** Like `summarize`, but skips the slow hiding of secrets from agents. Only for rows that are counted, not shown. */
+  summarizeUnlisted(stored: KeyValue): ObjectCells | Promise<ObjectCells>;
 }
 
 /** By default, a table is wide and has labels. */
@@ -57,20 +59,27 @@ export async function openObjectRows(
     isConcealed: context.conceal !== undefined,
   };
   const { columns, hidesName, makeCells } = createCellMaker(settings);
+  const summarizeUnconcealed = (stored: KeyValue) => {
+    if (isEncryptedAtRest(stored.value)) {
+      return readPlaintext(stored, context).then(value => makeCells(stored.key, value));
+    }
+    return makeCells(stored.key, stored.isValueMissing ? undefined : stored.value);
+  };
+  const summarizeConcealed = async (stored: KeyValue): Promise<ObjectCells> => {
+    // The concealed value is written anew, without the corrupted parts and perhaps without the state.
+    const actual = await summarizeUnconcealed(stored);
+    if (actual.health === 'unreadable') {
+      return actual;
+    }
+    return { ...makeCells(stored.key, await readShownContent(stored, context), true), health: actual.health };
+  };
   return {
     resource: describeRegistryKey(directory, etcdPrefixes)?.resource ?? keyText(directory),
     columns,
     hidesName,
     order: context.conceal ? undefined : orderTask(cellsTask, settings),
-    summarize(stored) {
-      if (stored.isValueMissing) {
-        return makeCells(stored.key, undefined);
-      }
-      if (context.conceal || isEncryptedAtRest(stored.value)) {
-        return readShownContent(stored, context).then(value => makeCells(stored.key, value));
-      }
-      return makeCells(stored.key, stored.value);
-    },
+    summarize: context.conceal ? summarizeConcealed : summarizeUnconcealed,
+    summarizeUnlisted: summarizeUnconcealed,
   };
 }
 

@@ -4,7 +4,7 @@ import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import { getOrCreate, presentItems } from '../../../core/base/collections';
 import { nextKey, prefixRange } from '../../../core/base/keyValue';
-import { mapPages } from '../../../core/inspection/inspect';
+import { mapPages, type ValueWork } from '../../../core/inspection/inspect';
 import type { ObjectCells } from '../../../core/inspection/valueTasks';
 import { currentRevision } from '../../../core/keyspace/keyReads';
 import type { KeyspaceReader, Span } from '../../../core/keyspace/keyspaceReader';
@@ -18,6 +18,7 @@ import { compressedObjectsText } from '../../../report/compressedTexts';
 import { keysText } from '../../../report/messageText';
 import type { RunContext } from '../../capability';
 import { readerAt } from '../../keyContent';
+import { defaultLimit, type Page } from '../../listed';
 import { timeOfRevision } from '../../revisionTimes';
 import { currentStore, type Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';
@@ -36,7 +37,10 @@ export interface ObjectTable {
   /** Such as `pods`. */
   readonly resource: string;
   readonly head: readonly string[];
+  /** Those on the requested page. */
   readonly rows: readonly ObjectRow[];
+  /** The number of objects on all pages. */
+  readonly total: number;
 }
 
 export interface ObjectTables {
@@ -44,11 +48,13 @@ export interface ObjectTables {
   readonly tables: readonly ObjectTable[];
   /** From when ages count, in milliseconds since 1970; absent for the present. */
   readonly time: number | undefined;
-  /** True if there are more objects than rows. */
-  readonly isPartial: boolean;
+  /** The number of rows before the page. It runs through all tables. */
+  readonly skip: number;
+  /** The numbers of objects on all pages. */
+  readonly countsByHealth: Readonly<Partial<Record<ObjectCells['health'], number>>>;
 }
 
-export interface TableRequest {
+export interface TableRequest extends Page {
   /** Each has the objects of one resource, in all namespaces or in one. */
   readonly directories: readonly Uint8Array[];
   /** The only object to show. It is in the only directory. */
@@ -62,9 +68,8 @@ export interface TableRequest {
   readonly selector?: JsonObject | undefined;
 }
 
-/** Kubernetes supports 150,000 Pods. The answer to an agent has room for a hundred rows. */
+/** Kubernetes supports 150,000 Pods. */
 export const maxTableRows = 500_000;
-const maxConcealedRows = 100;
 
 /** An object that cannot be read is a row that says so, whatever the selector. @throws any error of the reader. */
 export async function readObjectTables(
@@ -80,9 +85,9 @@ export async function readObjectTables(
   for (const directory of request.directories) {
     tables.push(await reading.readTable(directory));
   }
-  const { revision = await currentRevision(reader, context), isPartial, unread } = reading;
-  noteOmissions(unread, isPartial, context);
-  return { source: sourceFacts(source, revision), tables, time, isPartial };
+  const { revision = await currentRevision(reader, context), countsByHealth, unread } = reading;
+  noteOmissions(unread, context);
+  return { source: sourceFacts(source, revision), tables, time, skip: request.skip ?? 0, countsByHealth };
 }
 
 /** Counts the objects of a table that cannot be read, by the reason. */
@@ -100,11 +105,7 @@ export class UnreadObjects {
 }
 
 /** Adds the gaps of a table to its answer. */
-export function noteOmissions(
-  { unreadable, compressed }: UnreadObjects,
-  isPartial: boolean,
-  context: RunContext,
-): void {
+export function noteOmissions({ unreadable, compressed }: UnreadObjects, context: RunContext): void {
   if (compressed > 0) {
     context.completeness?.omit(compressedObjectsText(compressed));
   }
@@ -115,9 +116,6 @@ export function noteOmissions(
         keysText(unreadable),
       ),
     );
-  }
-  if (isPartial) {
-    context.completeness?.omit(l10n.t('There are more objects. Name a namespace or labels, or list the keys.'));
   }
 }
 
@@ -192,24 +190,24 @@ class SharedTexts {
 
 class TableReading {
   revision: bigint | undefined;
-  isPartial = false;
+  readonly countsByHealth: Partial<Record<ObjectCells['health'], number>> = {};
   readonly unread = new UnreadObjects();
-  private rowsLeft: number;
+  /** The number of selected objects so far, in all tables. */
+  private selected = 0;
 
   constructor(
     private readonly reader: KeyspaceReader,
     private readonly request: TableRequest,
     private readonly now: number,
     private readonly context: RunContext,
-  ) {
-    this.rowsLeft = context.conceal ? maxConcealedRows : maxTableRows;
-  }
+  ) {}
 
   async readTable(directory: Uint8Array): Promise<ObjectTable> {
     const objectRows = await openRequestedRows(this.reader, directory, this.request, this.context);
     const { formatCells } = arrangeColumns(objectRows, true);
     const texts = new SharedTexts();
     const rows: ObjectRow[] = [];
+    const selectedBefore = this.selected;
     let hasNamespaces = false;
     await this.readObjects(directory, objectRows, (key, object) => {
       hasNamespaces ||= object.namespace !== '';
@@ -221,6 +219,7 @@ class TableReading {
       resource: objectRows.resource,
       head: arrangeColumns(objectRows, hasNamespaces).head,
       rows: hasNamespaces ? rows : rows.map(row => ({ ...row, cells: row.cells.slice(1) })),
+      total: this.selected - selectedBefore,
     };
   }
 
@@ -231,19 +230,40 @@ class TableReading {
   ): Promise<void> {
     const span = requestedSpan(directory, this.request);
     const options = { signal: this.context.signal, sharesMemory: true, freesValues: true, wholePages: true };
-    for await (const { page, keys, results } of mapPages(walkSpans(this.reader, [span], options), objectRows)) {
+    const pages = walkSpans(this.reader, [span], options);
+    for await (const { page, keys, results } of mapPages(pages, this.chooseWork(objectRows))) {
       this.revision = page.revision;
       for (const [index, object] of results.entries()) {
         this.unread.add(object);
         if (!isSelected(object, this.request)) {
           continue;
         }
-        if (this.rowsLeft-- <= 0) {
-          this.isPartial = true;
-          return;
+        this.countsByHealth[object.health] = (this.countsByHealth[object.health] ?? 0) + 1;
+        if (this.isOnPage(this.selected++)) {
+          take(keys[index] as Uint8Array, object);
         }
-        take(keys[index] as Uint8Array, object);
       }
     }
+  }
+
+  private isOnPage(position: number): boolean {
+    const { skip = 0, limit = this.context.conceal ? defaultLimit : maxTableRows } = this.request;
+    return position >= skip && position < skip + limit;
+  }
+
+  /**
+   * Conceals only the rows that an agent gets. With a selector it conceals all, because the number of matches would
+   * otherwise reveal a hidden label.
+   */
+  private chooseWork(objectRows: ObjectRows): ValueWork<ObjectCells> {
+    if (!this.context.conceal || this.request.selector) {
+      return objectRows;
+    }
+    // Without an order for other threads, the values are summarized one after the other.
+    let position = this.selected;
+    return {
+      summarize: stored =>
+        this.isOnPage(position++) ? objectRows.summarize(stored) : objectRows.summarizeUnlisted(stored),
+    };
   }
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../../core/base/collections';
+import { getOrCreate, presentItems } from '../../../core/base/collections';
 import { type AuditReport, others, type ProviderCount, type ResourceAudit } from '../../../core/encryption/auditReport';
-import { shortened } from '../../../report/messageText';
+import { numberText, shortened } from '../../../report/messageText';
 import { atRestText, encryptedState, plaintext } from './atRestState';
 import { type VerdictContext, verdictText } from './auditVerdict';
 import {
@@ -26,14 +26,23 @@ const maxSegments = 200;
 
 /** Returns the report as the panel shows it: the same figures, with text. */
 export function viewOfReport(report: AuditReport, context: AuditContext): AuditView {
+  const verdict = verdictText(report, context);
+  const findings = report.findings.filter(finding => !isRepetition(finding, report));
+  const namespaces = namespacesOf(report, context);
+  const limits = presentItems([
+    findings.length > maxFindings &&
+      l10n.t('{0} of {1} findings are listed.', numberText(maxFindings), numberText(findings.length)),
+    report.resources.length > maxResources &&
+      l10n.t('{0} of {1} resources are listed.', numberText(maxResources), numberText(report.resources.length)),
+    namespaces.length > maxNamespaces &&
+      l10n.t('{0} of {1} namespaces are listed.', numberText(maxNamespaces), numberText(namespaces.length)),
+  ]);
+  const detail = [verdict.detail, ...limits, l10n.t('The report in JSON has all of them.')].join(' ').trim();
   return {
-    verdict: verdictText(report, context),
+    verdict: limits.length > 0 ? { ...verdict, detail } : verdict,
     resources: report.resources.slice(0, maxResources).map(resource => viewOfResource(resource, context)),
-    findings: report.findings
-      .filter(finding => !isRepetition(finding, report))
-      .slice(0, maxFindings)
-      .map(finding => findingView(finding, { ...context, report })),
-    namespaces: namespacesOf(report, context),
+    findings: findings.slice(0, maxFindings).map(finding => findingView(finding, { ...context, report })),
+    namespaces: namespaces.slice(0, maxNamespaces),
     types: typesOf(report, context),
   };
 }
@@ -139,8 +148,7 @@ function namespacesOf(
   }
   return [...groups]
     .map(([name, counts]) => groupOf(name, counts))
-    .sort((a, b) => wrongIn(b) - wrongIn(a) || b.total - a.total || (a.name < b.name ? -1 : 1))
-    .slice(0, maxNamespaces);
+    .sort((a, b) => wrongIn(b) - wrongIn(a) || b.total - a.total || (a.name < b.name ? -1 : 1));
 }
 
 function typesOf({ resources }: AuditReport, { hasConfiguration }: AuditContext): readonly GroupView[] {

@@ -115,7 +115,8 @@ function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
         presentItems([
           l10n.t('Calls of etcdscope are included. etcd counts bytes only for a whole member.'),
           !isTimed && l10n.t('Since version 3.7, it also reports the slow calls of each method.'),
-          methods.length > maxMethods && l10n.t('The first {0} are listed.', numberText(maxMethods)),
+          methods.length > maxMethods &&
+            l10n.t('The first {0} of {1} are listed.', numberText(maxMethods), numberText(methods.length)),
         ]).join(' '),
       ],
       table: buildTable(methods.slice(0, maxMethods), [

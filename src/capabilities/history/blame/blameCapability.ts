@@ -15,7 +15,7 @@ import { keyFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
-import { collectPage, type Listed, pageFields, pageText } from '../../listed';
+import { collectPage, headlineWithPage, type Listed, pageFields, pageText } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcSpanText } from '../../timeSpanTexts';
@@ -239,7 +239,11 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
   return {
     ...sourceHeader(source),
     title: l10n.t('Blame'),
-    verdict: { level: 'information', sentence: sentences[content], detail: [...notes, ...pageText(fields)].join(' ') },
+    verdict: {
+      level: 'information',
+      sentence: headlineWithPage(sentences[content], fields),
+      detail: [...notes, ...pageText(fields)].join(' '),
+    },
     sections:
       isChosen || fields.total === 0
         ? timelines

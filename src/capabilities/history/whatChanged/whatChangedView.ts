@@ -344,7 +344,7 @@ function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
 
 /** Returns how much was read, and what is omitted. */
 function extentTexts(timeline: Timeline): readonly string[] {
-  const { omittedLines, focus } = timeline;
+  const { lines, omittedLines, focus } = timeline;
   return presentItems([
     ...describeReadNamespaces(timeline),
     timeline.omitsEarlierProblem && l10n.t('Trouble that began before this span can be missing.'),
@@ -352,7 +352,8 @@ function extentTexts(timeline: Timeline): readonly string[] {
     ...(focus === undefined && timeline.filters.length === 0
       ? [describeWriteCount(timeline), ...routineTexts(timeline)]
       : []),
-    omittedLines > 0 && l10n.t('More lines that are not shown: {0}.', numberText(omittedLines)),
+    omittedLines > 0 &&
+      l10n.t('{0} of {1} lines are shown.', numberText(lines.length), numberText(lines.length + omittedLines)),
   ]);
 }
 

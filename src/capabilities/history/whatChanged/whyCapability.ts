@@ -16,7 +16,7 @@ import { isConditionTrue } from '../../../core/kubernetes/tableLayout';
 import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
 import { type Capability, field, inputOf, type RunContext } from '../../capability';
-import { readShownContent } from '../../keyContent';
+import { readPlaintext } from '../../keyContent';
 import { knownRegistries } from '../../knownRegistries';
 import { namespaceFields, objectField } from '../../nameFields';
 import { currentStore, type Source } from '../../source';
@@ -65,7 +65,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {
       isFocusUnread: !state,
-      isFocusCompressed: isCompressedObject(await readShownContent(stored, context)) || undefined,
+      isFocusCompressed: isCompressedObject(await readPlaintext(stored, context)) || undefined,
       followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
       ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
       ...timeline,

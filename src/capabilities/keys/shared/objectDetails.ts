@@ -2,11 +2,19 @@ import { textFromBytes } from '../../../core/base/bytes';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
 import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
-import { corruptedObjectAt, decodeValue, decodeValueMetadata, looksCutOff } from '../../../core/kubernetes/decodeValue';
+import {
+  corruptedObjectAt,
+  decodeValue,
+  decodeValueMetadata,
+  isForeign,
+  looksCutOff,
+} from '../../../core/kubernetes/decodeValue';
 import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/kubectlTables';
+import { isUndecodable } from '../../../core/kubernetes/objectParts';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
+import { FieldSelection } from '../../../core/kubernetes/schema';
 import { isSecretText, wholeObject } from '../../../core/kubernetes/shownValue';
 import type { ObjectSummary } from '../../../core/kubernetes/tableLayout';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
@@ -82,16 +90,26 @@ export function detailsOfValue(
     ...(owner !== undefined && { owner }),
     ...(typeof metadata.deletionTimestamp === 'string' && { isTerminating: true }),
     ...(described?.what === 'secret' && { isPlaintextSecret: true }),
-    ...readStatus(described, value),
+    ...readState(described, value),
   };
 }
 
-function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick<ObjectDetails, 'status' | 'health'> {
-  const hasState =
-    described && described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
+/** Checks the whole object, because its metadata can be intact while the API server cannot decode the rest. */
+function readState(
+  described: RegistryKey | undefined,
+  value: Uint8Array,
+): Pick<ObjectDetails, 'status' | 'health' | 'isCorrupted'> {
+  if (described?.name === undefined) {
+    return {};
+  }
+  const hasState = described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
   const layout = hasState ? findBuiltInTable(described)?.narrow : undefined;
-  const object = layout && wholeObject(decodeForTable(layout.fields, value));
-  const { status, health } = (object && summarizeRow(layout, object)) ?? {};
+  const decoded = decodeForTable(layout?.fields ?? FieldSelection.none, value);
+  if (isUndecodable(decoded) && !isForeign(decoded)) {
+    return { isCorrupted: true };
+  }
+  const object = wholeObject(decoded);
+  const { status, health } = (layout && object && summarizeRow(layout, object)) ?? {};
   // The reason of an Event or a Pod is text that its writer chooses.
   return status ? { status: hideCredentials(status.slice(0, maxStatusLength)).slice(0, maxPreviewBytes), health } : {};
 }

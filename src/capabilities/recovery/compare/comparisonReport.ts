@@ -8,7 +8,7 @@ import type { Prose, ReportAction, ReportSection, ReportView } from '../../../re
 import { revisionText } from '../../../report/revisionText';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import type { Medium } from '../../capability';
-import { pageText } from '../../listed';
+import { headlineWithPage, pageText } from '../../listed';
 import type { Comparison } from './comparison';
 import { type ComparisonButton, keysButtons, kindText } from './comparisonButtons';
 import { hasTwoPrefixes, type Side } from './comparisonRequest';
@@ -76,7 +76,7 @@ function judge(differences: Differences): Verdict {
   const level = isComplete && !isMixedUp(comparison) ? 'information' : 'warning';
   const detail = verdictDetail(differences);
   if (rows.total > 0) {
-    return { level, sentence: countsText(comparison, counts), detail };
+    return { level, sentence: headlineWithPage(countsText(comparison, counts), rows), detail };
   }
   if (selection.filter) {
     return { level, sentence: l10n.t('No differences with this filter.'), detail };

@@ -9,7 +9,7 @@ import { type Prose, prose, type ReportAction, type ReportSection, type ReportVi
 import { revisionText } from '../../../report/revisionText';
 import { beforeThisSections } from '../../backups/shared/earlierMoment';
 import type { Medium } from '../../capability';
-import { pageText } from '../../listed';
+import { headlineWithPage, pageText } from '../../listed';
 import type { LogCopy } from '../../logCopy';
 import { sourceHeader } from '../../sourceFacts';
 import { utcSpanText, utcTimeText } from '../../timeSpanTexts';
@@ -54,6 +54,7 @@ type Section = ReportSection<DeletedButton>;
 export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView<DeletedButton> {
   const { search, selection, rows, copy } = result;
   const [name, ...facts] = sourceHeader(search.source).facts;
+  const verdict = decideVerdict(search, result);
   const sections: Section[] = [];
   if (rows.length > 0) {
     sections.push(tableSection(result, medium));
@@ -75,7 +76,7 @@ export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView<
       search.heldValues === 'some'
         ? [l10n.t('Not all values fit into memory. Make a backup now, before a compaction removes the others.')]
         : undefined,
-    verdict: decideVerdict(search, result),
+    verdict: { ...verdict, sentence: headlineWithPage(verdict.sentence, result.listed) },
     verdictActions: offerAtVerdict(result),
     sections,
     actions: [

@@ -122,6 +122,10 @@ export function inputTexts(): ErrorTexts<'input'> {
               "The options -o wide and --watch require a type or an object, such as pods. For the key '{0}', use etcdscope get or etcdscope watch.",
               name,
             );
+          case 'page':
+            return l10n.t(
+              'The options --limit and --skip require a table, without --watch. Remove them, or use -o wide.',
+            );
           case 'scope':
             return l10n.t('Give either the name of one namespace, or -A for all.');
           case 'prefix':

@@ -6,7 +6,7 @@ import { nearRequestLimit } from '../../../health/checkResult';
 import type { Summary } from '../../../keyspace/keyCache';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
-import { corruptedAt, decodePartly, isForeign } from '../../../kubernetes/decodeValue';
+import { decodePartly, isForeign } from '../../../kubernetes/decodeValue';
 import {
   childOf,
   isJsonObject,
@@ -19,7 +19,7 @@ import {
   textAt,
   timeAt,
 } from '../../../kubernetes/json';
-import { addressesOfService, hasWrongFieldType, largestField } from '../../../kubernetes/objectParts';
+import { addressesOfService, isUndecodable, largestField } from '../../../kubernetes/objectParts';
 import { FieldSelection, selectFields } from '../../../kubernetes/schema';
 import type { ValueTask } from '../../valueTasks';
 
@@ -112,7 +112,7 @@ export function summarizeObject(
   const metadata = isJsonObject(found) ? found : undefined;
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;
   const bits =
-    (corruptedAt(decoded) === undefined && !hasWrongFieldType(decoded) ? 0 : traits.corrupted) |
+    (isUndecodable(decoded) ? traits.corrupted : 0) |
     (decoded.format === 'kubernetes-compressed' ? traits.compressed : 0) |
     (isForeign(decoded) ? traits.foreign : 0) |
     (isEncryptedAtRest(value) ? 0 : traits.plaintext) |
