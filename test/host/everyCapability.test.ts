@@ -8,6 +8,7 @@ import { maxBytes, tools } from '../../src/agents/toolList';
 import { type CapabilityName, capabilities, capabilityNames } from '../../src/capabilities';
 import type { AnyCapability, Sources } from '../../src/capabilities/capability';
 import { optionName } from '../../src/capabilities/commandText';
+import { defaultLimit } from '../../src/capabilities/listed';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import { prefixRange } from '../../src/core/base/keyValue';
 import { openSnapshot } from '../../src/core/snapshot/openSnapshot';
@@ -47,6 +48,10 @@ interface Question {
 
 const deployment = '/registry/deployments/analytics/collector';
 const deployments = '/registry/deployments/';
+/** More than two pages of any list. */
+const copies = 2 * defaultLimit + 30;
+const configMaps = '/registry/configmaps/analytics/';
+const host = 'db.example.com';
 
 /** A capability that is not listed is asked without input. */
 const listQuestions = ({
@@ -56,7 +61,8 @@ const listQuestions = ({
   health: { input: { thresholds: patience }, varies: 'numbers' },
   members: { input: { thresholds: patience }, varies: 'numbers' },
   load: { varies: 'rows' },
-  get: { input: { key: 'deployments -A' } },
+  // Without a limit, only a terminal lists all rows.
+  get: { input: { key: 'deployments -A', limit: defaultLimit } },
   list: { input: { prefix: deployments } },
   search: { input: { text: 'collector' } },
   changes: { input: isLive ? { since: '30m' } : {}, command: 'showHistory', varies: 'rows' },
@@ -70,7 +76,8 @@ const listQuestions = ({
   },
   blame: { input: { key: deployment }, varies: 'rows' },
   diff: {
-    input: { since: earlierRevision },
+    // A tab lists more rows than a page has.
+    input: { since: earlierRevision, limit: 2 * copies },
     command: 'compareWith',
     target: { prefix: emptyBytes },
     picks: ['its own history'],
@@ -159,6 +166,24 @@ describe('every reading capability', function () {
       await cluster.put(key, value);
     }
     await cluster.store.deletePrefix(bytesFromText('/registry/configmaps/tools/'));
+    for (let index = 0; index < copies; index++) {
+      const name = `collector-${index}`;
+      const metadata = { name, namespace: 'analytics', creationTimestamp: '2020-01-01T00:00:00Z' };
+      // Some are unhealthy, on each page.
+      const status = { readyReplicas: index % defaultLimit === 7 ? 0 : 1 };
+      const object = { apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec: { replicas: 1 }, status };
+      await cluster.put(`${deployments}analytics/${name}`, JSON.stringify(object));
+    }
+    const entries = { plain: `host=${host}`, partly: `host=${host}\ndb.password=correct-horse\n` };
+    for (const [name, text] of Object.entries(entries)) {
+      const object = {
+        apiVersion: 'v1',
+        kind: 'ConfigMap',
+        metadata: { name, namespace: 'analytics' },
+        data: { text },
+      };
+      await cluster.put(configMaps + name, JSON.stringify(object));
+    }
   }
 
   async function connect(more: object): Promise<Subject> {
@@ -258,6 +283,32 @@ describe('every reading capability', function () {
         }
         assert.ok(failures.length === 0, failures.join('\n'));
       });
+
+      if (subjectName === 'a cluster') {
+        it('gives an agent the rows of a terminal page by page, each with the counts of all', async () => {
+          const input = { key: 'deployments -A' };
+          const { text } = await askTerminal('get', await capabilities.get(), { input }, subject);
+          const [, total = '', counts = ''] = /deployments: (\d+)\n +(.*)/.exec(text) ?? assert.fail(text);
+          const rowsOf = (answer: string) => listLines(answer, {}).filter(line => /^\S+ \S+ \d+\/\d+ /.test(line));
+          const rows: string[] = [];
+          for (let skip = 0; skip < Number(total); skip += defaultLimit) {
+            const page = (await askAgent('get', { input: { ...input, skip } }, subject)) ?? '';
+            assertIncludes(page, `deployments: ${rowsOf(page).length} of ${total}\n  ${counts}`);
+            rows.push(...rowsOf(page));
+          }
+          assert.ok(rows.length > copies);
+          assert.deepEqual(rows, rowsOf(text));
+        });
+
+        it('names the ConfigMap to an agent in whose hidden part a terminal finds a text', async () => {
+          const question = { input: { text: host, in: 'values', prefix: configMaps } };
+          const { text } = await askTerminal('search', await capabilities.search(), question, subject);
+          assertIncludes(text, 'Found 2 keys\n');
+          const answer = (await askAgent('search', question, subject)) ?? '';
+          assert.match(answer, /Found 1 key\. \d+ keys? ha(s|ve) hidden parts/);
+          assertIncludes(answer.slice(answer.indexOf('Keys with Hidden Parts')), `${configMaps}partly`);
+        });
+      }
     });
   }
 });
@@ -383,6 +434,8 @@ const nextStepSections = ['As It Was Before This', 'More', 'Copy the Write-Ahead
 const nextSteps = /\n +Key: .*| To list more, add .*/g;
 /** Only a tab holds deleted values, and names the version of the extension. */
 const onlyInTab = /\n +The values stay available until .*|(?<=etcdscope) \d+\.\d+\.\d+/g;
+/** People get the age of a backup and its keys from `snapshot check`, which agents cannot run. */
+const onlyForAgent = /(?<=at revision [\d,]+\.) It is .* old, by .*/g;
 /** A tab shows local times. The name and the first revision of a restore are made from the current time. */
 const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+Z)?|\b(\d{12,13}|\d{8}-\d{6})\b/g;
 
@@ -391,6 +444,7 @@ function listLines(text: string, { varies, extraSection }: Question): readonly s
   const [_header, verdict = '', ...sections] = text
     .replaceAll(nextSteps, '')
     .replaceAll(onlyInTab, '')
+    .replaceAll(onlyForAgent, '')
     .replaceAll(/\/\S*etcdscope-test-\w+\//g, '')
     .split(/\n\n+(?=\S)/);
   const rows = sections.flatMap(section => {
