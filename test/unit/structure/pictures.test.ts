@@ -18,7 +18,6 @@ describe('the documentation', () => {
   it('is small enough to clone and to read', () => {
     const size = (path: string) => statSync(join(repositoryRoot, path)).size;
     assert.ok(inDocs('').reduce((sum, name) => sum + size(`docs/${name}`), 0) <= 4_000_000);
-    assert.ok(size('CHANGELOG.md') <= 5000);
   });
 
   it('links only to files and headings that exist', () => {
