@@ -239,10 +239,10 @@ describe('a gRPC method that fails @slow', function () {
           ({ method, after }) => method === 'Cluster/MemberList' || !after,
         )) {
           runs++;
-          // Transactions and alarms are also read, so only the revision shows whether these have written.
-          const isChanging = !['KV/Txn', 'Maintenance/Alarm'].includes(writes);
           const { calls, stdout } = await cluster.run(command, disturbance);
-          if ((isChanging && calls.includes(writes)) || /^✓/m.test(stdout)) {
+          // Transactions and alarms are also read, so their calls alone do not show a change.
+          const isAlsoRead = writes === 'KV/Txn' || writes === 'Maintenance/Alarm';
+          if (isAlsoRead ? /^✓/m.test(stdout) : calls.includes(writes)) {
             faults.push(`${mark}: ${describeRun(line, disturbance)}`);
           }
         }
