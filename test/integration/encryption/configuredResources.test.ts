@@ -67,6 +67,12 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
     return { code, text: stdout.replace(/\s+/g, ' ') };
   }
 
+  it('advises identity, and no deletion, for plaintext that the configuration cannot read', async () => {
+    const { text } = await audit([encrypting('secrets'), { resources: ['configmaps'], providers: [aescbc] }], '--all');
+    assert.match(text, /The objects are intact\. Add identity as the last provider/);
+    assert.doesNotMatch(text, /last resort|delete the object/);
+  });
+
   for (const [name, headline] of [
     ['tokens.auth.example.io', '2 objects of tokens.auth.example.io.'],
     ['*.auth.example.io', '2 objects of tokens.auth.example.io.'],

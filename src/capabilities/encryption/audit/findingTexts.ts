@@ -192,7 +192,7 @@ function texts(): Texts {
       ].join(' '),
       commands: get,
     }),
-    configuration: ({ objects, resource }, reason) => ({
+    configuration: ({ objects, resource, fact }, reason) => ({
       title: l10n.t('{objects} not readable with this EncryptionConfiguration', { objects }),
       explanation: [
         reason,
@@ -200,10 +200,7 @@ function texts(): Texts {
           'If the API servers use this configuration, they cannot list {resource}. Otherwise, choose the file that they use, and audit again.',
           { resource },
         ),
-        l10n.t(
-          'Only if the key is lost for good, restore the objects from a backup that a different key has encrypted.',
-        ),
-        describeLastResort(),
+        adviseOnUnreadable(fact('reason') as UnreadableReason),
       ].join(' '),
       actions: ['chooseConfiguration'],
     }),
@@ -400,7 +397,11 @@ function texts(): Texts {
       title:
         fact('isProven') === 'true'
           ? l10n.t('No object of {resource} uses the key {key} of {provider}', { resource, key, provider })
-          : l10n.t('No audited object of {resource} uses the key {key} of {provider}', { resource, key, provider }),
+          : l10n.t('{resource} may still use the key {key} of {provider}: not all of them were audited', {
+              resource,
+              key,
+              provider,
+            }),
       explanation: adviseOnUnusedKey({ isFile, fact }),
     }),
     missingKey: ({ provider, key, objects }) => ({
@@ -440,6 +441,20 @@ function texts(): Texts {
   };
 }
 
+/** Returns what to do about objects that a configuration cannot read. */
+function adviseOnUnreadable(reason: UnreadableReason): string {
+  if (reason === 'noIdentity') {
+    // No key is missing, so nothing is lost.
+    return l10n.t(
+      'The objects are intact. Add identity as the last provider of this resource, restart every API server, and rewrite the objects.',
+    );
+  }
+  const restore = l10n.t(
+    'Only if the key is lost for good, restore the objects from a backup that a different key has encrypted.',
+  );
+  return `${restore} ${describeLastResort()}`;
+}
+
 function offerConfiguration(nextWrite: string): readonly FindingAction[] {
   if (nextWrite === 'unknown') {
     return ['createConfiguration'];
@@ -475,5 +490,5 @@ function adviseOnUnusedKey({ isFile, fact }: Pick<Subject, 'isFile' | 'fact'>): 
   }
   return fact('isProven') === 'true'
     ? l10n.t('You can remove it from the configuration, unless you need it to restore a backup.')
-    : l10n.t('Not all of these objects were audited. Audit all of them before you remove the key.');
+    : l10n.t('No audited object uses this key. Audit all objects of this resource before you remove the key.');
 }
