@@ -49,18 +49,30 @@ export async function collectPage<T>(
 /** The size and the place of a page. */
 type ListedCounts = Omit<Listed<unknown>, 'items'> & { readonly items: { readonly length: number } };
 
-/** Returns a headline that also says how much of its list is shown, if that is not all. */
-export function headlineWithPage(sentence: string, { items, total }: Pick<ListedCounts, 'items' | 'total'>): string {
+/**
+ * Returns a headline that also says how much of its list is shown, if that is not all.
+ * @param unit `rows` if the headline counts something else than the list has, such as keys of which several share a row.
+ */
+export function headlineWithPage(
+  sentence: string,
+  { items, total }: Pick<ListedCounts, 'items' | 'total'>,
+  unit?: 'rows',
+): string {
   if (items.length >= total) {
     return sentence;
   }
-  const numbers = numberTexts({ shown: items.length, total });
-  return l10n.t('{sentence} ({shown} of {total} are listed)', { ...numbers, sentence: sentence.replace(/\.$/, '') });
+  const words = { ...numberTexts({ shown: items.length, total }), sentence: sentence.replace(/\.$/, '') };
+  return unit === 'rows'
+    ? l10n.t('{sentence} ({shown} of {total} rows are listed)', words)
+    : l10n.t('{sentence} ({shown} of {total} are listed)', words);
 }
 
 /** Returns a sentence that says which part of a list is shown; nothing if the list is complete. */
 export function pageText({ items: { length }, skip, total }: ListedCounts): readonly string[] {
   const numbers = { ...numberTexts({ shown: length, total }), next: String(skip + length) };
+  if (length === 0 && total > 0) {
+    return [l10n.t('Nothing is listed, because all {total} were skipped.', numbers)];
+  }
   if (skip + length < total) {
     return [l10n.t('{shown} of {total} are listed. For the next ones, skip {next}.', numbers)];
   }

@@ -28,7 +28,7 @@ import { namespaceFields, objectField } from '../nameFields';
 import type { Named } from '../search/shared/resolveName';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { chooseEditMode } from '../values/shared/documentFormat';
+import { breaksList, chooseEditMode } from '../values/shared/documentFormat';
 import { streamNames } from './listCapability';
 import { describeAges, describePage, formatObjectTables, objectTablesView } from './objectTablesView';
 import type { ObjectTables, TableRequest } from './shared/objectTables';
@@ -66,6 +66,8 @@ export interface ReadValue {
   readonly text: string;
   /** False for the keys of other programs, whose encryption cannot be recognized. */
   readonly isObject: boolean;
+  /** True if the API server probably cannot decode the object, although all of its text may look right. */
+  readonly isUndecodable: boolean;
 }
 
 async function run(source: Source, input: Input, context: RunContext): Promise<ReadValue> {
@@ -104,9 +106,9 @@ async function readValue(
   const value = await readShownContent(stored, context);
   const shown = decodeContent(key, value, reader.etcdPrefixes);
   // A concealed object is written anew, and would look intact.
-  const problem =
-    context.conceal && shown.kind ? decodeValue(key, await readPlaintext(stored, context)).problem : undefined;
-  const content = problem ? { ...shown, problem } : shown;
+  const isRewritten = context.conceal !== undefined && shown.kind !== undefined;
+  const actual = isRewritten ? decodeValue(key, await readPlaintext(stored, context)) : shown;
+  const content = actual.problem ? { ...shown, problem: actual.problem } : shown;
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
   return {
     source: sourceFacts(source, revision),
@@ -116,7 +118,14 @@ async function readValue(
     content,
     text: (chooseEditMode(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
     isObject: content.kind !== undefined || content.format === 'kubernetes-compressed',
+    isUndecodable: content.kind !== undefined && breaksList(key, actual, reader.etcdPrefixes),
   };
+}
+
+function undecodableText(): string {
+  return l10n.t(
+    'The API server probably cannot decode this object, and then cannot list its resource. Check that with kubectl get.',
+  );
 }
 
 function yamlOf(content: DecodedValue, { showManagedFields }: Input): string {
@@ -173,6 +182,9 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
       yield printed(read, read.text);
       if (read.content.format === 'kubernetes-compressed') {
         context.completeness?.omit(compressedObjectText());
+      }
+      if (read.isUndecodable) {
+        context.warn?.(undecodableText());
       }
       if (isLineWithEnd(read.content)) {
         context.warn?.(lineEndText(read.content));
@@ -414,7 +426,8 @@ function recordJson({ keyValue, encryption }: ReadValue): string {
   return jsonText({ ...recordFields(keyValue), createRevision, revision, version, encryption });
 }
 
-function valueView({ source, keyValue, size, encryption, content, text, isObject }: ReadValue): ReportView {
+function valueView(read: ReadValue): ReportView {
+  const { source, keyValue, size, encryption, content, text, isObject, isUndecodable } = read;
   const { key, createRevision, modRevision, version, lease } = keyValue;
   const isLocked = isEncryptedAtRest(content.value) || content.format === 'kubernetes-compressed';
   const label = encryption && [encryption.provider, encryption.version, encryption.keyName].map(nameText).join(' ');
@@ -430,9 +443,9 @@ function valueView({ source, keyValue, size, encryption, content, text, isObject
     ...sourceHeader(source),
     title: l10n.t('Key'),
     verdict: {
-      level: content.problem ? 'warning' : 'information',
+      level: content.problem || isUndecodable ? 'warning' : 'information',
       sentence: keyText(key),
-      detail: describeContent(content),
+      detail: isUndecodable ? undecodableText() : describeContent(content),
     },
     sections: presentItems([
       { title: l10n.t('Details'), table: { rows: rows.map(row => row.map(cell => [cell])) } },

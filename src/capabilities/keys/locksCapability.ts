@@ -105,7 +105,7 @@ function locksView({ source, prefix, count, lacksLeases, clients }: FoundLocks):
       sentence:
         count === 0
           ? noLocksText(prefix || source.name)
-          : headlineWithPage(l10n.t('Locks and elections: {0}', numberText(count)), clients),
+          : headlineWithPage(l10n.t('Locks and elections: {0}', numberText(count)), clients, 'rows'),
       detail: lacksLeases ? l10n.t('Some leases could not be read, so their time left is unknown.') : '',
     },
     sections: count === 0 ? [] : [{ title: l10n.t('Holders and Queues'), text: pageText(clients), table }],

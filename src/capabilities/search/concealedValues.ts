@@ -9,7 +9,7 @@ import type { Concealer } from '../concealer';
 import { readPlaintext } from '../keyContent';
 import type { KeyGroup } from './shared/skippedValues';
 
-const maxNamedKeys = 20;
+const defaultNamedKeys = 20;
 
 /**
  * Hides the secrets of values before they are searched. Hiding only the matching lines is not enough: whether a search
@@ -23,6 +23,8 @@ export class ConcealedValues {
   constructor(
     private readonly concealer: Concealer,
     private readonly context: RunContext,
+    /** The maximum number of keys that are named. */
+    private readonly limit = defaultNamedKeys,
   ) {}
 
   /** The searched keys that have hidden parts. */
@@ -46,7 +48,7 @@ export class ConcealedValues {
   noteSearched(keyValues: readonly KeyValue[]): void {
     for (const { key } of keyValues.filter(({ value }) => this.withHiddenParts.has(value))) {
       this.count++;
-      if (this.first.length < maxNamedKeys) {
+      if (this.first.length < this.limit) {
         // The key shares the memory of its page.
         this.first.push(new Uint8Array(key));
       }

@@ -91,7 +91,7 @@ async function* find(
   const options = readOptions(context);
   const scope = keyQuery('', reader.etcdPrefixes, input);
   const isInScope = ({ key }: Match) => input.namespace === undefined || scope.matches(key);
-  const concealed = context.conceal && new ConcealedValues(context.conceal, context);
+  const concealed = context.conceal && new ConcealedValues(context.conceal, context, input.limit);
   const found = searchValues(concealed?.wrap(reader) ?? reader, queryOf(input), {
     ...options,
     prefixes: [prefix],
@@ -229,7 +229,6 @@ function searchView({ source, in: place, matches, unsearched, hidden, hint }: Se
     },
     sections: presentItems([
       items.length > 0 && { title: l10n.t('Not Searched'), items },
-      hidden && hiddenSection(hidden),
       matches.total > 0 && {
         title: l10n.t('Keys'),
         text: pageText(matches),
@@ -241,6 +240,7 @@ function searchView({ source, in: place, matches, unsearched, hidden, hint }: Se
           ]),
         ),
       },
+      hidden && hiddenSection(hidden),
     ]),
   };
 }
@@ -258,7 +258,7 @@ function hiddenSection({ count, first }: KeyGroup): ReportSection {
     ),
     first.length < count &&
       l10n.t(
-        '{0} of {1} are listed. To list others, search with a prefix or a namespace.',
+        '{0} of {1} are listed. To list others, give a higher limit, a longer prefix or a namespace.',
         numberText(first.length),
         numberText(count),
       ),

@@ -112,6 +112,8 @@ describe('answers that have a limit', function () {
       const found = await search('db.example.com');
       assert.match(headlineOf(found), /Found 1 key\. 30 keys have hidden parts that were not searched/);
       assert.equal(found.match(/many\/hidden-\d+/g)?.length, 20);
+      const all = await ask('find', { what: 'search', in: 'values', text: 'nowhere', namespace: 'many', limit: 50 });
+      assert.equal(all.match(/many\/hidden-\d+$/gm)?.length, 30);
       const right = await search('hunter2');
       const wrong = await search('hunter3');
       assert.deepEqual(hiddenIn(right), hiddenIn(wrong));
@@ -137,8 +139,18 @@ describe('answers that have a limit', function () {
     await asAgent(async ask => {
       const table = await ask('read', { what: 'get', key: 'pods,cm', namespace: 'shop' });
       assert.equal(table.match(/<unreadable>/g)?.length, 3, table);
-      assert.match(await ask('read', { what: 'get', key: keyText(pod.key) }), /cannot be decoded/);
+      for (const { key } of [pod, wrongType]) {
+        assert.match(
+          await ask('read', { what: 'get', key: keyText(key) }),
+          /▲ .*\n.*probably cannot decode this object/,
+        );
+      }
     });
+    for (const { key } of [pod, wrongType]) {
+      assert.match((await inTerminal('get', keyText(key))).stderr, /probably cannot decode this object/);
+      assert.match((await inTerminal('why', keyText(key))).stdout, /✕ Pod shop.* is corrupted/);
+    }
+    assert.equal((await inTerminal('get', '/registry/pods/many/web-1000')).stderr, '');
   });
 
   it('gives an agent the age of a backup, and the names of the keys that it requires', async () => {

@@ -47,6 +47,8 @@ export interface Timeline extends ChangeTimeline, Waiting {
   readonly isFocusReady?: true | undefined;
   /** True if it is encrypted, compressed or corrupted. */
   readonly isFocusUnread?: boolean;
+  /** Set if the API server probably cannot decode it, which is worse than anything that its status says. */
+  readonly isFocusUndecodable?: true | undefined;
   /** Set if the API server has compressed it. */
   readonly isFocusCompressed?: true | undefined;
   /** Set if the health check finds a restore that has not raised the revision. */
@@ -207,6 +209,10 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
   }
   if (timeline.unknownResource !== undefined) {
     return { level: 'bad', sentence: l10n.t('There is no resource {0}', nameText(timeline.unknownResource)), detail };
+  }
+  if (timeline.isFocusUndecodable) {
+    const sentence = l10n.t('{0} is corrupted: the API server probably cannot decode it', focus ?? '');
+    return { level: 'bad', sentence, detail: `${l10n.t('Check that with kubectl get.')} ${detail}`.trim() };
   }
   if (timeline.isFocusUnread && problems.length === 0) {
     return {

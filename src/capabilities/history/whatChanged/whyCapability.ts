@@ -9,6 +9,7 @@ import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
 import { kindOfKey } from '../../../core/kubernetes/objectKinds';
+import { isUndecodable } from '../../../core/kubernetes/objectParts';
 import { objectOfKey } from '../../../core/kubernetes/registryObjects';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { wholeObject } from '../../../core/kubernetes/shownValue';
@@ -58,13 +59,15 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     }
     // A namespace is as healthy as its objects.
     const namespace = object.what === 'namespace' ? object.name : undefined;
-    const state = wholeObject(decodeValue(focus, stored.value));
+    const decoded = decodeValue(focus, stored.value);
+    const state = wholeObject(decoded);
     const timeline = await readTimeline(source, { since, until, all, limit, namespace }, context, focus);
     const kind = kindOfKey(object, textAt(state, 'kind'));
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {
       isFocusUnread: !state,
+      isFocusUndecodable: isUndecodable(decoded) || undefined,
       isFocusCompressed: isCompressedObject(await readPlaintext(stored, context)) || undefined,
       followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
       ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
@@ -76,8 +79,9 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
   },
   report: timelineReport,
   // What is missing of the history is named, and is no failure of the object.
-  fails: ({ problems, lines, isFocusUnread }) =>
+  fails: ({ problems, lines, isFocusUnread, isFocusUndecodable }) =>
     isFocusUnread === true ||
+    isFocusUndecodable === true ||
     problems.some(({ isOver }) => !isOver) ||
     lines.some(({ cause }) => cause.neededBy || isStoppedController(cause)),
   formats: whatChangedCapability.formats,

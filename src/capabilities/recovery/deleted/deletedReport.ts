@@ -76,7 +76,7 @@ export function deletedReport(result: DeletedKeys, medium?: Medium): ReportView<
       search.heldValues === 'some'
         ? [l10n.t('Not all values fit into memory. Make a backup now, before a compaction removes the others.')]
         : undefined,
-    verdict: { ...verdict, sentence: headlineWithPage(verdict.sentence, result.listed) },
+    verdict: { ...verdict, sentence: headlineWithPage(verdict.sentence, result.listed, 'rows') },
     verdictActions: offerAtVerdict(result),
     sections,
     actions: [
