@@ -3,12 +3,13 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LRUCache } from 'lru-cache';
 
 export interface HostAddresses {
   /** Empty if the lookup failed. */
   readonly addresses: readonly string[];
-  /** `temporary`: the resolver reported that it could not reach a name server. `timeout`: it is still waiting. */
-  readonly failure?: 'notFound' | 'temporary' | 'timeout';
+  /** True if the resolver gave no answer in time, or could not reach a name server. The host can have an address. */
+  readonly isUnanswered?: boolean;
 }
 
 interface RunningLookup {
@@ -22,15 +23,20 @@ interface RunningLookup {
  */
 const running = new Map<string, RunningLookup>();
 
-/** Returns the IP addresses of a host. Never rejects. */
+/** The last answer for each host. A lookup that fails must not separate what an earlier one has found to be the same. */
+const lastAddresses = new LRUCache<string, readonly string[]>({ max: 1000 });
+
+/** Returns the IP addresses of a host. If the lookup fails, these are the last that it had. Never rejects. */
 export async function lookUpHost(host: string, maxMilliseconds: number): Promise<HostAddresses> {
   if (isIP(host) !== 0) {
     return { addresses: [host] };
   }
   const { startedAt, result } = running.get(host) ?? startLookup(host);
   const remaining = Math.max(0, startedAt + maxMilliseconds - performance.now());
-  const timedOut: HostAddresses = { addresses: [], failure: 'timeout' };
-  return Promise.race([result, sleep(remaining, timedOut, { ref: false })]);
+  const timedOut: HostAddresses = { addresses: [], isUnanswered: true };
+  const found = await Promise.race([result, sleep(remaining, timedOut, { ref: false })]);
+  const last = lastAddresses.get(host);
+  return found.addresses.length === 0 && last ? { addresses: last } : found;
 }
 
 function startLookup(host: string): RunningLookup {
@@ -42,8 +48,10 @@ function startLookup(host: string): RunningLookup {
 async function askResolver(host: string): Promise<HostAddresses> {
   try {
     const found = await lookup(host, { all: true });
-    return { addresses: found.map(({ address }) => address) };
+    const addresses = found.map(({ address }) => address);
+    lastAddresses.set(host, addresses);
+    return { addresses };
   } catch (error) {
-    return { addresses: [], failure: (error as NodeJS.ErrnoException).code === 'ENOTFOUND' ? 'notFound' : 'temporary' };
+    return { addresses: [], isUnanswered: (error as NodeJS.ErrnoException).code !== 'ENOTFOUND' };
   }
 }

@@ -8,7 +8,7 @@ import type { ClusterMember } from '../../core/etcd/clusterTypes';
 import { parseEndpoints } from '../../core/etcd/endpoint';
 import type { EtcdReader } from '../../core/etcd/etcdStore';
 import { type ConnectionAddress, describeAddress, sshHosts } from '../../report/connectionConfiguration';
-import { type HostAddresses, lookUpHost } from './lookUpHost';
+import { lookUpHost } from './lookUpHost';
 
 export type MemberAddresses = Pick<ClusterMember, 'name' | 'clientUrls' | 'peerUrls'>;
 
@@ -41,7 +41,7 @@ const maxLookupOfCluster = 12_000;
 /** The maximum number of client URLs that are compared. A longer member list counts as unknown. */
 const maxMemberUrls = 64;
 
-/** The pairs of connections that were found to be one cluster. A lookup that fails later does not separate them. */
+/** The pairs of connections that were found to be one cluster. A missing member list does not separate them. */
 const knownPairs = new LRUCache<string, true>({ max: 1000 });
 
 /**
@@ -66,39 +66,42 @@ export async function matchCluster<Entry extends ConnectionAddress>(
   const same: Entry[] = [];
   const undecided: Entry[] = [];
   const unresolved: Entry[] = [];
+  let unresolvedHost: string | undefined;
   for (const [index, candidate] of candidates.entries()) {
     const other = others[index] as Addresses;
     const pair = `${membership?.clusterId} ${describeAddress(given)} ${describeAddress(candidate)}`;
-    const hasFailed = cluster.hasFailedLookup || cluster.lacksMembers || other.hasFailedLookup;
-    if (other.texts.some(text => cluster.texts.includes(text)) || (hasFailed && knownPairs.has(pair))) {
+    if (other.texts.some(text => cluster.texts.includes(text)) || (cluster.lacksMembers && knownPairs.has(pair))) {
       knownPairs.set(pair, true);
       same.push(candidate);
       continue;
     }
     knownPairs.delete(pair);
-    if (membership && (cluster.lacksMembers || cluster.unansweredHost !== undefined)) {
+    // Whatever address a name has, it cannot lead to a different port.
+    const unanswered = cluster.unanswered?.find(({ port }) => other.texts.some(text => text.endsWith(` ${port}`)));
+    if (cluster.lacksMembers) {
       undecided.push(candidate);
-    } else if (other.unansweredHost !== undefined) {
+    } else if (membership && unanswered) {
+      undecided.push(candidate);
+      unresolvedHost = unanswered.host;
+    } else if (other.unanswered?.length) {
       unresolved.push(candidate);
     }
   }
-  return { same, undecided, unresolved, unresolvedHost: cluster.lacksMembers ? undefined : cluster.unansweredHost };
+  return { same, undecided, unresolved, unresolvedHost };
 }
 
 interface Addresses {
   /** Texts that are equal for equal places, such as `10.0.0.1 2379`. */
   readonly texts: readonly string[];
-  readonly hasFailedLookup?: boolean;
-  /** A name that should have an address on this machine, and for which the resolver gave no answer. */
-  readonly unansweredHost?: string | undefined;
+  /** The names that can have an address on this machine, and for which the resolver gave no answer. */
+  readonly unanswered?: readonly { readonly host: string; readonly port: number }[];
   readonly lacksMembers?: boolean;
 }
 
 function combine(parts: readonly Addresses[]): Addresses {
   return {
     texts: parts.flatMap(({ texts }) => texts),
-    hasFailedLookup: parts.some(({ hasFailedLookup }) => hasFailedLookup),
-    unansweredHost: parts.find(({ unansweredHost }) => unansweredHost !== undefined)?.unansweredHost,
+    unanswered: parts.flatMap(({ unanswered = [] }) => unanswered),
     lacksMembers: parts.some(({ lacksMembers }) => lacksMembers),
   };
 }
@@ -117,14 +120,14 @@ async function resolveEndpoints(address: ConnectionAddress, maxMilliseconds: num
     return { texts: [`pods ${kubectl.context} ${kubectl.namespace}`] };
   }
   const nodes = sshHosts({ ssh }).map(host => host.replace(/^.*@/, '').replace(/^\[?(.*?)\]?(?::\d+)?$/, '$1'));
-  // The names behind a tunnel belong to a different network, and a host can be an alias that only ssh knows.
-  const unanswered: Failures = nodes.length > 0 ? [] : ['temporary', 'timeout'];
   const lookups = hostsOf(endpoints).flatMap(({ host, port }) => {
     // Behind a tunnel, a loopback address is one of the remote machine.
     const hosts = nodes.length > 0 && isLoopback(host) ? nodes : [host];
-    return hosts.map(each => resolveHost(each, port, maxMilliseconds, unanswered));
+    return hosts.map(each => resolveHost(each, port, maxMilliseconds));
   });
-  return combine([{ texts: nodes.map(node => `node ${node}`) }, ...(await Promise.all(lookups))]);
+  const found = combine([{ texts: nodes.map(node => `node ${node}`) }, ...(await Promise.all(lookups))]);
+  // The names behind a tunnel belong to a different network, and a host can be an alias that only ssh knows.
+  return nodes.length > 0 ? { texts: found.texts } : found;
 }
 
 /**
@@ -145,28 +148,18 @@ async function resolveMembers(
       // The names behind a tunnel belong to a different network.
       return { texts: [addressText(host, port)] };
     }
-    // Members often advertise names that exist only inside their Kubernetes, so an error of the resolver is usual.
-    return resolveHost(host, port, maxLookupOfCluster, ['timeout']);
+    return resolveHost(host, port, maxLookupOfCluster);
   });
   const nodes = members.slice(0, maxMemberUrls).flatMap(nodeAddresses);
   const lacksMembers = urls.length === 0 || urls.length > maxMemberUrls;
   return combine([{ texts: nodes, lacksMembers }, ...(await Promise.all(lookups))]);
 }
 
-type Failures = readonly HostAddresses['failure'][];
-
-/** @param unanswered The failures after which the host can still have an address. */
-async function resolveHost(
-  host: string,
-  port: number,
-  maxMilliseconds: number,
-  unanswered: Failures,
-): Promise<Addresses> {
-  const { addresses, failure } = await lookUpHost(host, maxMilliseconds);
+async function resolveHost(host: string, port: number, maxMilliseconds: number): Promise<Addresses> {
+  const { addresses, isUnanswered } = await lookUpHost(host, maxMilliseconds);
   return {
     texts: [host, ...addresses].map(each => addressText(each, port)),
-    hasFailedLookup: failure !== undefined,
-    unansweredHost: unanswered.includes(failure) ? host : undefined,
+    unanswered: isUnanswered ? [{ host, port }] : [],
   };
 }
 

@@ -144,6 +144,21 @@ describe('the protection of a cluster', function () {
     assert.deepEqual(doubt, { readOnly: ['frozen'], production: [], unresolvedHost: 'app.test' });
   });
 
+  it('is unknown if the resolver does not answer for a member that has the port of a marked connection', async () => {
+    const app = connection('app', cluster.endpoints.slice(0, 1));
+    const members = [{ name: 'second', clientUrls: ['http://second.test:2379'], peerUrls: [] }];
+    const decideFor = async (endpoint: string) => {
+      const frozen = connection('frozen', [endpoint], { readOnly: true });
+      return (await decideProtection(app, [frozen], { listMembers: async () => members })).state;
+    };
+    resolveAs({ 'second.test': 'EAI_AGAIN' });
+    assert.equal(await decideFor('http://192.0.2.1:2379'), 'unknown');
+    assert.equal(await decideFor('http://192.0.2.1:12379'), 'unmarked');
+    // Members in Pods advertise names that do not exist outside of their Kubernetes.
+    resolveAs({ 'second.test': 'ENOTFOUND' });
+    assert.equal(await decideFor('http://192.0.2.1:2379'), 'unmarked');
+  });
+
   it('is decided again when the writer is handed out', async () => {
     const source = await openClusterSource(connection('app', cluster.endpoints.slice(0, 1)));
     undoAtEnd(() => source.close());
