@@ -31,7 +31,7 @@ import { countLoggedPlaintext } from './internal/audit/loggedPlaintext';
 import { PluginSample } from './internal/audit/pluginSample';
 import { policyResult } from './internal/audit/policy';
 import { ResourceTally, type TallySettings } from './internal/audit/resourceTally';
-import { findUnmatchedNames } from './internal/audit/unmatchedNames';
+import { findAbsentNames, findUnmatchedNames } from './internal/audit/unmatchedNames';
 
 export interface AuditProgress {
   /** Objects audited so far. */
@@ -170,7 +170,9 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
     const existing = { stored: resources.map(({ resource }) => resource), registries: found ?? registryPrefixes };
     const names = [...Object.keys(policy), ...encryptedNames];
     const unmatchedNames = await findUnmatchedNames(reader, names, existing, { signal });
-    return policyResult(policy, { resources, scope, encryptedNames, unmatchedNames });
+    const unmatchedEncrypted = encryptedNames.filter(name => unmatchedNames.has(name));
+    const absentNames = await findAbsentNames(reader, unmatchedEncrypted, { signal });
+    return policyResult(policy, { resources, scope, encryptedNames, unmatchedNames, absentNames });
   };
   return reportOf(state, resources, {
     tallies: all,

@@ -303,8 +303,13 @@ export function encryptsResource(configuration: EncryptionConfiguration | undefi
 
 /** Returns the names and wildcards in a configuration whose objects are encrypted, each once. */
 export function listEncryptedNames(configuration: EncryptionConfiguration | undefined): readonly string[] {
-  const named = new Set(configuration?.entries.flatMap(({ resources }) => resources));
+  const named = new Set(configuration?.entries.flatMap(({ resources }) => resources.map(canonicalName)));
   return [...named].filter(name => encryptsResource(configuration, name));
+}
+
+/** Returns a name without the dot of an empty group: the API server reads `configmaps.` as `configmaps`. */
+export function canonicalName(name: string): string {
+  return name.startsWith('*') ? name : groupResourceText(groupResourceFrom(name));
 }
 
 function names(text: string, { resource, group }: GroupResource): boolean {

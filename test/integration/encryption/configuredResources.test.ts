@@ -55,6 +55,7 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
     ]) {
       await store.put(bytesFromText(`/registry/${path}`), object);
     }
+    await store.put(bytesFromText('/aggregated/wardle.example.io/flunders/shop/a'), object);
   });
   after(async () => {
     store?.close();
@@ -77,6 +78,7 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
     ['tokens.auth.example.io', '2 objects of tokens.auth.example.io.'],
     ['*.auth.example.io', '2 objects of tokens.auth.example.io.'],
     ['configmaps', '1 ConfigMap.'],
+    ['configmaps.', '1 ConfigMap.'],
     ['*.apps', '1 object of deployments.apps.'],
     ['services', '1 object of services.'],
     ['nodes', '1 object of nodes.'],
@@ -119,9 +121,19 @@ describe('the audit of what an EncryptionConfiguration encrypts', function () {
     assert.equal(code, 0, text);
   });
 
-  it('warns about a name in the configuration that matches no resource', async () => {
-    const { text } = await audit([encrypting('secrets', 'deployments')]);
-    assert.match(text, /▲ Encrypted now: 1 \w+\. No resource was found for deployments\./);
+  for (const name of ['deployments', 'token.auth.example.io', 'flunders.wardle.example.io', '*.wardle.example.io']) {
+    it(`does not meet a configuration with ${name}, whose objects can be elsewhere`, async () => {
+      const { code, text } = await audit([encrypting('secrets'), encrypting(name)]);
+      assert.equal(code, 1, text);
+      assert.doesNotMatch(text, /policy is met/);
+      assert.ok(text.includes(`No resource was found for ${name}.`), text);
+    });
+  }
+
+  it('only warns about an API group that the cluster does not have, because clusters share configurations', async () => {
+    const { code, text } = await audit([encrypting('secrets', 'routes.absent.example.io')]);
+    assert.equal(code, 0, text);
+    assert.match(text, /▲ Encrypted now: 1 \w+\. No resource was found for routes.absent.example.io\./);
   });
 
   it('covers the configuration that a tab was given after its scope was planned', async () => {

@@ -8,6 +8,7 @@ import {
   type ResourceAudit,
   wasReadWhole,
 } from '../../auditReport';
+import { canonicalName } from '../../encryptionConfiguration';
 
 export interface PolicyFacts {
   readonly resources: readonly ResourceAudit[];
@@ -16,6 +17,8 @@ export interface PolicyFacts {
   readonly encryptedNames: readonly string[];
   /** The names of the policy and of the configuration that match no resource. */
   readonly unmatchedNames: ReadonlySet<string>;
+  /** Those of the configuration whose whole API group is absent from the cluster. */
+  readonly absentNames: ReadonlySet<string>;
 }
 
 /**
@@ -30,13 +33,15 @@ export function policyResult(policy: EncryptionPolicy, facts: PolicyFacts): Poli
   });
   const hasNoRule = (name: string) => policyRuleFor(name, policy) === undefined;
   const ofConfiguration = encryptedNames.filter(hasNoRule).map((name): PolicyRule => {
-    const own = resources.filter(({ resource, coveredBy }) => coveredBy === name && hasNoRule(resource));
+    const own = resources.filter(
+      ({ resource, coveredBy = '' }) => canonicalName(coveredBy) === name && hasNoRule(resource),
+    );
     return { ...checkRule(name, [], own, facts), isFromConfiguration: true };
   });
   const rules = [...ofPolicy, ...ofConfiguration];
   const isViolated = rules.some(({ violations }) => violations > 0);
   // Several clusters can share a configuration, which then names resources that only some of them have.
-  const required = [...ofPolicy, ...ofConfiguration.filter(({ isKnown }) => isKnown)];
+  const required = [...ofPolicy, ...ofConfiguration.filter(({ resource }) => !facts.absentNames.has(resource))];
   const isProven = required.length > 0 && required.every(({ isComplete, unproven }) => isComplete && unproven === 0);
   return { isMet: !isViolated && isProven, isViolated, rules };
 }

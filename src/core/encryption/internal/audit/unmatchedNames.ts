@@ -1,6 +1,6 @@
 /** Finds the names in a policy or a configuration that match no resource, and so protect nothing. */
 
-import { bytesFromText } from '../../../base/bytes';
+import { bytesFromText, emptyBytes } from '../../../base/bytes';
 import { throwUnless } from '../../../base/errors';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
@@ -54,4 +54,35 @@ export async function findUnmatchedNames(
     }
   }
   return unmatched;
+}
+
+/**
+ * Returns the names whose API group appears in no key. Any other name that matches no resource is a typo, or its
+ * objects are in a place that the audit has not read, as those of an aggregated API server can be. Reads the names of
+ * all keys, unless there is nothing to look for.
+ * @throws any error of the reader, except for missing permissions.
+ */
+export async function findAbsentNames(
+  reader: KeyspaceReader,
+  names: readonly string[],
+  { signal }: CallOptions,
+): Promise<ReadonlySet<string>> {
+  const builtInGroups = new Set(listBuiltInResources().map(name => groupResourceFrom(name).group));
+  let absent = names.filter(name => !builtInGroups.has(groupResourceFrom(name).group));
+  if (absent.length === 0) {
+    return new Set();
+  }
+  try {
+    for await (const { keys } of walkKeys(reader, emptyBytes, { signal })) {
+      const texts = keys.map(key => keyText(key));
+      absent = absent.filter(name => {
+        const segment = `/${groupResourceFrom(name).group}/`;
+        return !texts.some(text => text.includes(segment));
+      });
+    }
+  } catch (error) {
+    throwUnless(error, 'auth.permissionDenied');
+    return new Set();
+  }
+  return new Set(absent);
 }
