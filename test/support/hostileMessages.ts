@@ -142,12 +142,33 @@ const disguises = [
   `${'token=leak '.repeat(150)}pwd=leak`,
 ];
 
+const repeatedCommands = [
+  "Command '['mysql', '-u', 'root', '-pSummer']' returned non-zero exit status 1.",
+  "Command '['redis-cli', '-h', 'redis', '-a', 'Summer', 'ping']' returned non-zero exit status 1.",
+  'spawn ["curl","-u","admin:Summer","http://web"] failed',
+  "['sshpass', '-p', 'Summer', 'ssh', 'host']",
+  "['mongosh', '-u', 'app', '-p', 'Summer']",
+  'Incorrect API key provided: 3f2b8c1e-9a4d-4711-b1c2-5d6e7f8a9b0c',
+  'Property: spring.datasource.password\n    Value: "Summer"',
+  "SET PASSWORD FOR app = 'Summer leak'",
+  'sqlplus -s system/Summer@//db:1521/XE',
+  'echo Summer | docker login -u ci --password-stdin',
+  'iscsiadm -m node -o update -n node.session.auth.password -v Summer',
+  "ERR unknown command 'AUTH', with args beginning with: 'Summer'",
+  "{ command: { name: 'auth', args: [ 'Summer' ] } }",
+  'ldapsearch -x -D cn=admin -w Summer',
+  'smbclient //files/share -U backup%Summer',
+  'rabbitmqctl add_user app Summer',
+  'MountVolume.SetUp failed for volume "creds" : mount failed: password=Summer',
+];
+
 export const hostileMessages: readonly string[] = [
   ...assignments,
   ...jsonAndYaml,
   ...valuesOfGo,
   ...addresses,
   ...headersAndFlags,
+  ...repeatedCommands,
   ...disguises,
 ];
 
@@ -171,6 +192,13 @@ export const ordinaryMessages: readonly string[] = [
   // These are not in the fixtures.
   'MountVolume.SetUp failed for volume "tls" : secret "web-tls" not found',
   'MountVolume.SetUp failed for volume "kube-api-access-x7k2p" : failed to fetch token: Post "https://10.0.0.1:6443/api/v1/namespaces/shop/serviceaccounts/web/token": EOF',
+  'MountVolume.SetUp failed for volume "creds" : secret "db-credentials" not found',
+  'MountVolume.SetUp failed for volume "tls-secret" : secret "web-tls" not found',
+  'MountVolume.SetUp failed for volume "db-password" : failed to sync secret cache: timed out waiting for the condition',
+  'Failed to load private key: open /etc/tls/tls.key: no such file or directory',
+  'could not read password: permission denied',
+  'oauth2: cannot fetch token: 400 Bad Request',
+  'invalid credentials: LDAP Result Code 49',
   'failed to authorize: failed to fetch anonymous token: unexpected status: 403 Forbidden',
   'secrets "db" is forbidden: User "system:serviceaccount:external-secrets:default" cannot get resource "secrets"',
   'User "oidc:alice@example.com" cannot list resource "pods"',

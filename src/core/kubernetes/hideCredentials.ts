@@ -2,7 +2,13 @@
 
 import { decodeEscapes } from './internal/secrets/decodeEscapes';
 import { findMessageForms, findUrlUsers } from './internal/secrets/messageForms';
-import { type FoundCredential, findCredentials, isEncodedCredential, replaceOpaque } from './secretNames';
+import {
+  type FoundCredential,
+  findCommandPasswords,
+  findCredentials,
+  isEncodedCredential,
+  replaceOpaque,
+} from './secretNames';
 
 export interface HideOptions {
   /** Values that are secret although nothing in the text marks them, such as those of the Secrets of a Pod. */
@@ -84,6 +90,11 @@ function listCredentials(text: string): readonly FoundCredential[] {
 
 function* findWithEscapes(text: string): Generator<FoundCredential, void, undefined> {
   yield* findAllForms(text);
+  // Python and JavaScript print a command as a list. Spaces in place of its separators keep the positions.
+  const asCommand = text.replaceAll(/\\{0,8}(["']), ?\\{0,8}\1/g, separator => ' '.repeat(separator.length));
+  if (asCommand !== text) {
+    yield* findCommandPasswords(asCommand);
+  }
   const decoded = decodeEscapes(text);
   if (!decoded) {
     return;

@@ -126,10 +126,15 @@ const passwordFormats: readonly RegExp[] = [
   /\blogin \S{1,200} password (\S+)/dg,
   // Commands and statements that take a password without a word that says so.
   /\b(?:mysql|mariadb)[\w-]{0,10} (?:[^\n]{0,200}? )?-p["']?([^\s"']{3,300})/dg,
-  /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p|sqlcmd (?:[^\n]{0,200}? )?-P) ?["']?([^\s"']{3,300})/dg,
-  /\b(?:mongo[a-z]{0,8}|login) (?:[^\n]{0,200}? )?-p ["']?([^\s"']{3,300})/dg,
-  /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-|discovery-)?user)[ =]["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/dg,
-  /\buser (?:add|passwd) ["']?[\w.@-]{1,80}:([^\s"']{1,300})/dg,
+  /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass {1,20}-p|sqlcmd (?:[^\n]{0,200}? )?-P) {0,20}["']?([^\s"']{3,300})/dg,
+  /\b(?:mongo[a-z]{0,8}|login) (?:[^\n]{0,200}? )?-p {1,20}["']?([^\s"']{3,300})/dg,
+  /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-|discovery-)?user)[ =]{1,20}["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/dg,
+  /\b(?:ldap[a-z]{3,8} (?:[^\n]{0,200}? )?-w|rabbitmqctl {1,20}(?:add_user|change_password) {1,20}\S{1,80}) {1,20}["']?([^\s"']{3,300})/dg,
+  /\b(?:smbclient (?:[^\n]{0,200}? )?-U {0,20}[\w.\\-]{1,80}%|sqlplus (?:[^\n]{0,200}? )?\w{1,80}\/)([^\s"']{3,300})/dg,
+  /\becho {1,20}(?:-n {1,20})?["']?([^\s"'$|]{3,300})[^|\n]{0,300}\|[^|\n]{0,300}--password-stdin/dg,
+  /\.password {1,20}(?:-v|--value)[ =]{1,20}["']?([^\s"']{1,300})/dg,
+  /\bSET PASSWORD (?:FOR [^=\n]{1,200})?= ?(?:PASSWORD\()?["']([^"']{1,300})/dgi,
+  /\buser (?:add|passwd) {1,20}["']?[\w.@-]{1,80}:([^\s"']{1,300})/dg,
   // A command as a list, and a password with spaces.
   /["']--user["'], ?["'][A-Za-z][\w.@-]{0,80}:([^"'\n]{1,300})/dg,
   /--password(?:["'], ?|[ =])["']([^"'\n$][^"'\n]{0,300})["']/dg,
@@ -221,9 +226,7 @@ export function* findCredentials(given: string): Generator<FoundCredential, void
   yield* findAssignedSecrets(text);
   yield* findSeparatedSecrets(text);
   yield* findFormats(text, tokenFormats);
-  for (const { value, start } of findFormats(text, passwordFormats)) {
-    yield { value, start };
-  }
+  yield* findCommandPasswords(text);
   yield* followingSecretWords(text);
   yield* findAddressPasswords(text);
   let tokenChecks = 0;
@@ -231,6 +234,13 @@ export function* findCredentials(given: string): Generator<FoundCredential, void
     if (/[A-Za-z\d]{16}/.test(word) && (++tokenChecks > maxTokenChecks || isVendorToken(word))) {
       yield { value: word, start: index, end: index + word.length };
     }
+  }
+}
+
+/** Yields the passwords of commands and statements. Nothing says where they end. */
+export function* findCommandPasswords(text: string): Generator<FoundCredential, void, undefined> {
+  for (const { value, start } of findFormats(text, passwordFormats)) {
+    yield { value, start };
   }
 }
 
@@ -296,7 +306,7 @@ function isHarmless(text: string, name: string, { value, start }: FoundCredentia
 
 /** How the cause of an error begins, if it is too short or too unusual to be recognized as a sentence. */
 const errorStart =
-  /^(?:not found|(?:Get|Post|Put) \\*"http|(?:invalid|failed|cannot|unable|missing|timed|context|authentication) [a-z ,:]*$)/;
+  /^(?:not found|(?:Get|Post|Put) \\*"http|(?:invalid|failed|cannot|unable|missing|timed|context|authentication) [a-z ,:]*$|permission denied$|(?:open|read|stat) \/\S|[45]\d\d (?:Bad|Unauthorized|Forbidden|Not|Too|Internal|Service|Gateway)\b|LDAP Result Code \d)/;
 
 /**
  * Returns true for an error such as "failed to fetch token: timed out" or "secret: not found".
@@ -305,6 +315,10 @@ const errorStart =
 function isProse(text: string, nameStart: number, { value, start }: FoundCredential): boolean {
   const label = text.slice(nameStart, start);
   if (label.endsWith(': ') && errorStart.test(text.slice(start, start + 60))) {
+    return true;
+  }
+  // The kubelet puts the name of a volume before each error of a mount: for volume "creds" : secret "db" not found
+  if (/" : $/.test(label) && /\bfor volume \\*"$/.test(text.slice(Math.max(0, nameStart - 24), nameStart))) {
     return true;
   }
   // Go's HTTP client puts the URL before each error: Post "https://host/token": EOF
