@@ -31,6 +31,9 @@ export interface UserSettings {
 const maxBytes = 8 * 1024 * 1024;
 const maxProfiles = 50;
 
+/** The files in which this process has found the settings of etcdscope. The server for agents reads them again. */
+const filesWithSettings = new Set<string>();
+
 const editors = ['Code', 'Code - Insiders', 'Code - OSS', 'VSCodium', 'Cursor', 'Windsurf'];
 const servers = ['vscode', 'vscodium', 'cursor', 'windsurf']
   .map(name => `.${name}-server`)
@@ -84,7 +87,10 @@ export async function readUserSettings(given?: string): Promise<UserSettings> {
       }
     });
     const text = bytes?.toString() ?? '';
-    if (/etcdscope\.(agents\.)?connections/.test(text)) {
+    // A file that is being saved, or was cut off, can lack the name of the setting.
+    const mayHaveMarks = filesWithSettings.has(path) || (given !== undefined && text.trim() !== '');
+    if (/etcdscope\.(agents\.)?connections/.test(text) || (bytes && mayHaveMarks)) {
+      filesWithSettings.add(path);
       const errors: ParseError[] = [];
       const settings: unknown = parse(text, errors, { allowTrailingComma: true });
       if (errors.length > 0 || !isRecord(settings)) {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import dns from 'node:dns/promises';
+import { writeFile } from 'node:fs/promises';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { openClusterSource } from '../../../src/sources/openCluster';
@@ -92,6 +93,19 @@ describe('the protection of a cluster', function () {
       cluster.disturb(undefined);
       assert.doesNotMatch(await list(), /^ERROR/);
     });
+  });
+
+  it('is not lost with a settings file that is cut off', async () => {
+    const settings = await cluster.writeSettings([connection('prod', otherMember, { production: true })]);
+    await withMcpServer([`--settings=${settings}`, `--endpoints=${cluster.endpoints[0]}`], async ask => {
+      const list = () => ask('read', { connection: 'cluster', what: 'list' });
+      assert.match(await list(), /^ERROR .*agents may not use/);
+      for (const text of ['', '{"etcdscope.conn']) {
+        await writeFile(settings, text);
+        assert.match(await list(), /^ERROR .*not valid JSON/s);
+      }
+    });
+    assert.match((await cluster.run('put /e 1 --yes')).stderr, /not valid JSON/);
   });
 
   it('lets an agent prepare no change for a cluster that can be read-only', async () => {
