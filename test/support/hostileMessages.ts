@@ -159,6 +159,9 @@ const repeatedCommands = [
   'ldapsearch -x -D cn=admin -w Summer',
   'smbclient //files/share -U backup%Summer',
   'rabbitmqctl add_user app Summer',
+  'Liveness probe failed: command "cqlsh -u cassandra -p Summer -e describe" timed out',
+  'ipmitool -I lanplus -H 10.0.0.4 -U ADMIN -P Summer power status: exit status 1',
+  'Get "https://maps.example.com/v1?q=1&key=Summer": context deadline exceeded',
   'MountVolume.SetUp failed for volume "creds" : mount failed: password=Summer',
 ];
 
@@ -197,6 +200,8 @@ export const ordinaryMessages: readonly string[] = [
   'MountVolume.SetUp failed for volume "db-password" : failed to sync secret cache: timed out waiting for the condition',
   'Failed to load private key: open /etc/tls/tls.key: no such file or directory',
   'could not read password: permission denied',
+  'MountVolume.SetUp failed for volume "tls" : references non-existent secret key: tls.crt',
+  'Readiness probe failed: command "pg_isready -U app -p 5432" timed out',
   'oauth2: cannot fetch token: 400 Bad Request',
   'invalid credentials: LDAP Result Code 49',
   'failed to authorize: failed to fetch anonymous token: unexpected status: 403 Forbidden',

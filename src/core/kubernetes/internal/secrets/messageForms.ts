@@ -37,11 +37,15 @@ const introductions: readonly RegExp[] = [
   /\betcdctl\b.{0,600}?\bput\b["',]{0,2} ?/g,
   // A URL that was cut before its `@`, so that its password is in the place of a port. An image has a tag there.
   /:\/\/(?<!(?:parse \\{0,8}"?[a-z\d+]{1,31}|docker|oci|unixs?):\/\/)(?![\d.]{7,15}:)[\w.%-]{0,80}:(?!\d{1,5}(?![\w#%!$*^&])|\s|(?:(?!:\/\/).){0,300}@)/g,
+  // Many clients take a user and a password with these two options. A number after -p is a port.
+  /(?<!\S)-[uU] ?[A-Za-z][\w.@-]{0,80} (?:\S{1,80} ){0,6}?-[pP] (?![\d:-])/g,
+  // The key of an API in the query of a URL.
+  /:\/\/[^\s?"]{1,300}\?(?:[^\s"]{0,300}?&)?key=/g,
   // Spring Boot names a property that it cannot bind, and clients of Redis repeat a command that has failed.
   /\bProperty: \S{0,200}(?:password|secret|token|key)\S{0,40}?(?:\s|\\{1,8}n){1,40}Value: /gi,
   /(?:unknown command \W{1,9}AUTH\W{1,10} with args beginning with: |name\W{1,20}auth\W{1,20}args\W{1,12}\[)/gi,
   // Names of two words, and a quoted value without a separator.
-  /\b(?:api|access|secret|private|license|encryption) key(?: is| provided| given| used)?(?: ?[:=] ?(?! ?[a-z]+:? [a-z/])| (?=\\{0,8}["']))/gi,
+  /\b(?<!non-existent )(?:api|access|secret|private|license|encryption) key(?: is| provided| given| used)?(?: ?[:=] ?(?! ?[a-z]+:? [a-z/])| (?=\\{0,8}["']))/gi,
   /(?:token|pass(?:word|wd|phrase))(?: is| was| to)?:? (?=\\{0,8}["'`][^\s"'`]{2})/gi,
   /\b(?:pass(?:word|phrase)|token) (?:is|was)(?:: | (?=[a-z]{0,100}\d))|\bcredentials [\w.@-]{1,80}:(?=\S)/gi,
   /\bpass(?:word|phrase) (?:for|of) [^\n:]{1,80}(?::| is) (?![a-z]+:? [a-z])/gi,
