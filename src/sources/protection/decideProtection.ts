@@ -8,7 +8,7 @@ import { type Membership, matchCluster } from './matchCluster';
  * Returns what other connections add to the marks of a connection. If none of them has a mark that it lacks, the answer
  * is `unmarked`, and neither the cluster nor a name server is asked.
  * @param entries All connections of the settings, also the invalid ones.
- * @throws EtcdscopeError `cancelled`.
+ * @throws EtcdscopeError as `matchCluster` does.
  */
 export async function decideProtection(
   given: ConnectionConfiguration,

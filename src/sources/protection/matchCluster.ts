@@ -2,7 +2,7 @@
 
 import { networkInterfaces } from 'node:os';
 import { LRUCache } from 'lru-cache';
-import { throwIfUnexpected } from '../../core/base/errors';
+import { isOutage, throwIfUnexpected } from '../../core/base/errors';
 import { isLoopback } from '../../core/base/thisMachine';
 import type { ClusterMember } from '../../core/etcd/clusterTypes';
 import { parseEndpoints } from '../../core/etcd/endpoint';
@@ -15,7 +15,7 @@ export type MemberAddresses = Pick<ClusterMember, 'name' | 'clientUrls' | 'peerU
 /** What a cluster can say about itself. */
 export interface Membership {
   readonly clusterId?: bigint | undefined;
-  /** Every cluster has a member, so an empty list means that the members are unknown. So does a rejection. */
+  /** Every cluster has a member, so an empty list means that the members are unknown. So does a denial or a timeout. */
   listMembers(): Promise<readonly MemberAddresses[]>;
 }
 
@@ -48,7 +48,7 @@ const knownPairs = new LRUCache<string, true>({ max: 1000 });
  * Returns the connections that lead to the same cluster as `given`: they share an endpoint, also under a different name
  * of its host, or have the endpoint of one of its members. Asks nothing if there are no candidates.
  * @param membership That of `given`. Without it, only endpoints are compared, and nothing is `undecided`.
- * @throws EtcdscopeError `cancelled`.
+ * @throws EtcdscopeError `cancelled`, and the error of a cluster that cannot be reached at all.
  */
 export async function matchCluster<Entry extends ConnectionAddress>(
   given: ConnectionAddress,
@@ -106,10 +106,24 @@ function combine(parts: readonly Addresses[]): Addresses {
   };
 }
 
+/** Returns no members if the cluster does not return them. */
+async function listMembersIfAnswered(membership: Membership): Promise<readonly MemberAddresses[]> {
+  try {
+    return await membership.listMembers();
+  } catch (error) {
+    throwIfUnexpected(error, 'cancelled');
+    // If no member can be reached, nothing can be changed or read either, and that is the reason to report.
+    if (isOutage(error) && error.code.startsWith('connection.')) {
+      throw error;
+    }
+    return [];
+  }
+}
+
 async function findClusterAddresses(given: ConnectionAddress, membership: Membership): Promise<Addresses> {
-  const [own, members = []] = await Promise.all([
+  const [own, members] = await Promise.all([
     resolveEndpoints(given, given.ssh === undefined ? maxLookupOfCluster : maxLookupOfOthers),
-    membership.listMembers().catch(error => void throwIfUnexpected(error, 'cancelled')),
+    listMembersIfAnswered(membership),
   ]);
   return combine([own, await resolveMembers(members, given, own.texts.some(isLocal))]);
 }
