@@ -113,7 +113,7 @@ describe('a production connection', function () {
     await untilConnected('other');
   }
 
-  const edited = /the settings of 'Production' .* were changed/;
+  const edited = /the settings of 'Production' .* were changed|The address of 'Production' .* was edited/;
   const readRevision = async () => (await cluster.store.range({ key: bytesFromText('/a/1') })).revision;
 
   const writes: Readonly<Record<string, Write>> = {

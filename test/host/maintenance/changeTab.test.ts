@@ -133,7 +133,7 @@ describe('the tab of a long change', function () {
     try {
       await untilConnected('writable');
       await pressButton(button);
-      await message(/the settings of 'Writable' .* were changed/);
+      await message(/The address of 'Writable' .* was edited/);
     } finally {
       await setConnections(cluster.connections);
       await untilConnected('writable');
