@@ -10,6 +10,8 @@ import { listLevel } from '../../src/core/keyspace/listLevel';
 import { liveHistory } from '../../src/core/keyspace/liveHistory';
 import { readCached } from '../../src/core/keyspace/readCached';
 import { openFileSource } from '../../src/sources/openFileSource';
+import { decideProtection } from '../../src/sources/protection/decideProtection';
+import { membershipOf } from '../../src/sources/protection/matchCluster';
 import { runCommandLine } from '../support/commandLine';
 import { rejectsWith } from '../support/etcd/rejectsWith';
 import { findKine, k3sKeys, kineBuildMilliseconds, type RunningKine, startKine } from '../support/etcd/startKine';
@@ -47,6 +49,12 @@ for (const series of ['0.17', '0.13'] as const) {
     after(async () => {
       store?.close();
       await kine?.stop();
+    });
+
+    it('lists a member, so that a marked connection to a different cluster keeps no agent out', async () => {
+      const given = { id: 'kine', name: 'kine', endpoints: kine.endpoints };
+      const marked = { id: 'prod', name: 'prod', endpoints: ['http://192.0.2.1:2379'], production: true };
+      assert.equal((await decideProtection(given, [marked], membershipOf(store))).state, 'unmarked');
     });
 
     const run = (...args: string[]) => runCommandLine([...args, '--endpoints', kine.endpoints.join()]);
