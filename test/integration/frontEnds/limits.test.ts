@@ -148,7 +148,7 @@ describe('answers that have a limit', function () {
     });
     for (const { key } of [pod, wrongType]) {
       assert.match((await inTerminal('get', keyText(key))).stderr, /probably cannot decode this object/);
-      assert.match((await inTerminal('why', keyText(key))).stdout, /✕ Pod shop.* is corrupted/);
+      assert.match((await inTerminal('why', keyText(key))).stdout, /✕ The API server probably cannot decode Pod shop/);
     }
     assert.equal((await inTerminal('get', '/registry/pods/many/web-1000')).stderr, '');
   });

@@ -211,7 +211,7 @@ function decideVerdict(timeline: Timeline): ReportView['verdict'] {
     return { level: 'bad', sentence: l10n.t('There is no resource {0}', nameText(timeline.unknownResource)), detail };
   }
   if (timeline.isFocusUndecodable) {
-    const sentence = l10n.t('{0} is corrupted: the API server probably cannot decode it', focus ?? '');
+    const sentence = l10n.t('The API server probably cannot decode {0}', focus ?? '');
     return { level: 'bad', sentence, detail: `${l10n.t('Check that with kubectl get.')} ${detail}`.trim() };
   }
   if (timeline.isFocusUnread && problems.length === 0) {
