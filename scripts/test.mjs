@@ -71,7 +71,7 @@ async function main() {
     enqueue: createQueue(suites),
     output,
     environment: {
-      // Tests expect printed commands in their POSIX form, see src/core/base/thisMachine.ts.
+      // Tests expect printed commands in their POSIX form, see src/core/base/localShell.ts.
       ...(process.platform === 'win32' && { SHELL: 'sh' }),
       ...(options.update && { ETCDSCOPE_UPDATE: '1' }),
       ...(options.pictures && { ETCDSCOPE_PICTURES: '1' }),

@@ -46,7 +46,7 @@ delete process.env.NODE_OPTIONS;
 
 const isHelperScript = code => JSON.parse(require('node:sea').getAsset('helperScripts', 'utf8')).includes(code);
 
-// Tunnels start their helper scripts with the program that they run in, which can also be VS Code (src/sources/tunnels/programs.ts).
+// Tunnels start their helper scripts with the program that they run in, which can also be VS Code.
 if (process.env.ELECTRON_RUN_AS_NODE && process.argv[2] === '-e' && isHelperScript(process.argv[3])) {
   require('node:vm').compileFunction(process.argv[3], ['require'])(require);
 } else {

@@ -4,7 +4,7 @@
  */
 
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
-import type { DiagnosticFile } from '../core/diagnosis/liveAnswer';
+import type { DiagnosticFile } from '../core/diagnosis/diagnosticFile';
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { AuditLog } from '../core/kubernetes/auditLog';
 import type { Button } from '../report/buttons';

@@ -5,7 +5,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../core/base/collections';
-import type { KeyRange } from '../core/base/keyValue';
+import type { KeyRange } from '../core/base/keyRange';
 import type { EtcdStore } from '../core/etcd/etcdStore';
 import { numberText } from '../report/messageText';
 import type { ReportSection, ReportView } from '../report/reportView';

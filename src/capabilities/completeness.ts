@@ -3,10 +3,10 @@
  */
 
 import * as l10n from '@vscode/l10n';
+import { withSignal } from '../core/base/abortSignals';
 import { isRecord } from '../core/base/collections';
-import { withSignal } from '../core/base/concurrency';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
-import { type KeyRange, prefixRange } from '../core/base/keyValue';
+import { type KeyRange, prefixRange } from '../core/base/keyRange';
 import { isReadable } from '../core/keyspace/readableKeyspace';
 import type { Button } from '../report/buttons';
 import { gapText } from '../report/foundObjects';

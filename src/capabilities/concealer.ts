@@ -1,8 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { isRecord } from '../core/base/collections';
-import { type ConcealedValue, concealFromAgent, fingerprint, SecretCopies } from '../core/kubernetes/concealValue';
+import type { ConcealedValue } from '../core/kubernetes/concealValue';
+import { concealFromAgent, fingerprint } from '../core/kubernetes/fingerprints';
+import { replaceOpaque } from '../core/kubernetes/opaqueText';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
-import { isSecretPath, replaceOpaque } from '../core/kubernetes/secretNames';
+import { SecretCopies } from '../core/kubernetes/secretCopies';
+import { isSecretPath } from '../core/kubernetes/secretNames';
 import { concealInThread } from '../core/kubernetes/textThread';
 import type { Button } from '../report/buttons';
 import type { ReportView } from '../report/reportView';

@@ -1,4 +1,4 @@
-import { withSignal } from '../core/base/concurrency';
+import { withSignal } from '../core/base/abortSignals';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
 import { permittedTexts } from '../report/errors/errorSubject';
 import type { Source } from './source';

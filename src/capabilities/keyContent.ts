@@ -3,14 +3,14 @@
  */
 import * as l10n from '@vscode/l10n';
 import { concatBytes } from '../core/base/bytes';
+import { prefixRange } from '../core/base/keyRange';
 import type { KeyValue } from '../core/base/keyValue';
-import { prefixRange } from '../core/base/keyValue';
 import { text } from '../core/base/shape';
 import { settleAsFact } from '../core/health/healthFacts';
-import { delimitersFrom, withoutDelimiter } from '../core/keyspace/keyPattern';
+import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
-import { readableRevision } from '../core/keyspace/liveHistory';
-import { limitedReader, unitedSpans } from '../core/keyspace/readableKeyspace';
+import { limitedReader, unitedSpans } from '../core/keyspace/limitedReader';
+import { readableRevision } from '../core/keyspace/oldestRevision';
 import { isEncryptedAtRest } from '../core/kubernetes/atRestLabel';
 import { registryOfKey } from '../core/kubernetes/registryPath';
 import { quoted } from '../report/keyInput';

@@ -6,7 +6,8 @@
 
 import { bytesFromText } from '../core/base/bytes';
 import { throwIfUnanswered } from '../core/base/errors';
-import { type CallOptions, type KeyValue, prefixRange } from '../core/base/keyValue';
+import { prefixRange } from '../core/base/keyRange';
+import type { CallOptions, KeyValue } from '../core/base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
 import type { TimeSpan } from '../core/keyspace/revisionClock';
 import { decodeValue } from '../core/kubernetes/decodeValue';

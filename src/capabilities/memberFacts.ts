@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../core/base/errors';
-import { linkJitter } from '../core/etcd/clusterTypes';
+import { linkJitter } from '../core/etcd/roundTrips';
 import type { ClusterFacts, MemberFacts } from '../core/health/healthFacts';
 import { millisecondsText, nameText, shortened } from '../report/messageText';
 

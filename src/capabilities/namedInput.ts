@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../core/base/errors';
-import { prefixRange } from '../core/base/keyValue';
+import { prefixRange } from '../core/base/keyRange';
 import { keyText } from '../core/keyspace/keyText';
 import { describeRegistryKey } from '../core/kubernetes/registryPath';
 import { prefixFromInput, quoted } from '../report/keyInput';

@@ -6,8 +6,8 @@
 
 import { isUnanswered, throwIfAborted, throwUnless } from '../core/base/errors';
 import type { CallOptions } from '../core/base/keyValue';
-import { currentRevision } from '../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../core/keyspace/keyspaceReader';
+import { currentRevision } from '../core/keyspace/readKey';
 import type { PastRevision, TimeSpan } from '../core/keyspace/revisionClock';
 import { hasLeases, readLeaseSpan } from './leaseTimes';
 

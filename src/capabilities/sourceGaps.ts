@@ -4,8 +4,9 @@
  */
 
 import { emptyBytes } from '../core/base/bytes';
-import { prefixRange } from '../core/base/keyValue';
-import { isIncompleteAt, isInRange, reaches } from '../core/keyspace/keyspaceReader';
+import { prefixRange } from '../core/base/keyRange';
+import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
+import { isInRange, reaches } from '../core/keyspace/spans';
 import { type BackupChain, listLeftOut } from '../core/snapshot/rebuildAccount';
 import type { Corruption, Source } from './source';
 

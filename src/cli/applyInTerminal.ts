@@ -1,8 +1,8 @@
 import type { AnyCapability } from '../capabilities/capability';
 import type { ChangeControl, ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
-import { shellWord } from '../core/base/safeText';
-import type { EtcdReader } from '../core/etcd/etcdStore';
+import { shellWord } from '../core/base/shellQuoting';
+import type { EtcdReader } from '../core/etcd/etcdReader';
 import { interruptedChanges } from '../core/writes/changeJournal';
 import { shortened, textLanguage } from '../report/messageText';
 import { dateTimeText } from '../report/timeText';

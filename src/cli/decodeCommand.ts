@@ -3,8 +3,8 @@ import { type Command, Option } from 'commander';
 import type { RunContext } from '../capabilities/capability';
 import { decrypting } from '../capabilities/encryption/shared/decrypting';
 import { throwUnless } from '../core/base/errors';
-import { pipeName } from '../core/base/locations';
 import { readRegularFile } from '../core/base/regularFile';
+import { pipeName } from '../core/base/remotePath';
 import { exitCodes, type Session } from './session';
 import { UsageError } from './terminal';
 

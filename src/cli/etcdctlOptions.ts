@@ -1,7 +1,7 @@
 /** Applies the table of etcdctl's settings to the options and variables of a command. */
 
 import { type Command, Option } from 'commander';
-import { parseDuration } from '../core/kubernetes/notation';
+import { parseDuration } from '../core/kubernetes/parseDuration';
 import { describeUnused } from '../sources/etcdctl/givenCluster';
 import {
   collectSettings,

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { BackupSource } from '../capabilities/backups/check/backupAccess';
 import type { ClusterSource } from '../capabilities/source';
 import { throwIfUnexpected } from '../core/base/errors';
-import { pipeName } from '../core/base/locations';
+import { pipeName } from '../core/base/remotePath';
 import { readUser } from '../sources/etcdctl/givenSettings';
 import { passwordFor, readGiven } from './etcdctlOptions';
 import type { Session } from './session';

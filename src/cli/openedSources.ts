@@ -6,7 +6,7 @@ import { refuseIfReadOnly, withProtection } from '../capabilities/protection';
 import type { Source } from '../capabilities/source';
 import { getOrCreate } from '../core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
-import { isElsewhere, pipeName } from '../core/base/locations';
+import { isElsewhere, pipeName } from '../core/base/remotePath';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { describeDoubt, describeUncompared } from '../report/protectionTexts';

@@ -1,4 +1,4 @@
-import { shellWord } from '../core/base/safeText';
+import { shellWord } from '../core/base/shellQuoting';
 import { describePod } from '../report/certificatePodQuestion';
 import type { PodApprover } from '../sources/tunnels/certificatePod';
 import { readEntries, type SourceOptions } from './sourceOptions';

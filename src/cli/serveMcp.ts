@@ -12,7 +12,7 @@ import { toolDefinitions } from '../agents/toolList';
 import { optionName, sourceWords } from '../capabilities/commandText';
 import type { Source } from '../capabilities/source';
 import { presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/safeText';
+import { shellWord } from '../core/base/shellQuoting';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { matchCluster } from '../sources/protection/matchCluster';
 import { connectionNamed } from '../sources/settings/connectionNamed';

@@ -4,7 +4,7 @@ import { errorAbout } from '../capabilities/errorAbout';
 import type { Source } from '../capabilities/source';
 import { emptyBytes } from '../core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
-import { isLoopback } from '../core/base/thisMachine';
+import { isLoopback } from '../core/base/localAddresses';
 import { shortened } from '../report/messageText';
 import { SettingError } from '../sources/etcdctl/givenSettings';
 import { removeLeftovers } from '../sources/files/temporaryFolder';

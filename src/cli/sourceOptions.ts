@@ -4,8 +4,8 @@
  */
 
 import { resolve } from 'node:path';
+import { firstThat } from '../core/base/concurrency';
 import { parseEndpoints } from '../core/etcd/endpoint';
-import { firstThat } from '../core/health/memberState';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shortened } from '../report/messageText';
 import {
@@ -113,7 +113,7 @@ const maxDetection = 1500;
  * as a fault, which a diagnosis would then report.
  */
 async function withDetectedScheme(endpoints: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
-  const { detectTls } = await import('../core/etcd/openEtcd');
+  const { detectTls } = await import('../core/etcd/detectTls');
   const answered = new AbortController();
   const reaching = { timeoutMilliseconds: maxDetection, signal: AbortSignal.any([signal, answered.signal]) };
   const addresses = endpoints.map(url => url.slice('http://'.length));

@@ -5,103 +5,102 @@
 // With this, the bundle can run as its own thread if it is copied without its folder.
 import './snapshot/internal/jobs/snapshotWorker';
 
-export type { MemberCallOptions } from './base/concurrency';
 export { type ErrorCode, type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError } from './base/errors';
-export type { CallOptions, KeyRange, KeyValue, RangeRequest, RangeResult } from './base/keyValue';
-export { endOfKeyspace, nextKey, prefixEnd, prefixRange } from './base/keyValue';
-export { decryptAtRest, encryptAtRest, sealAtRest } from './encryption/atRestCiphers';
+export type { KeyRange } from './base/keyRange';
+export { endOfKeyspace, nextKey, prefixEnd, prefixRange } from './base/keyRange';
+export type { CallOptions, KeyValue, RangeRequest, RangeResult } from './base/keyValue';
+export type { MemberCallOptions } from './base/timers';
 export type { AtRestEnvelope } from './encryption/atRestEnvelope';
 export { auditEncryption } from './encryption/auditEncryption';
 export type { AuditReport } from './encryption/auditReport';
-export { createEncryptionConfiguration, parseEncryptionConfiguration } from './encryption/configurationText';
-export { isConfigurationError } from './encryption/encryptionConfiguration';
+export { isConfigurationError } from './encryption/configurationError';
+export { createEncryptionConfiguration } from './encryption/createEncryptionConfiguration';
+export { decryptAtRest } from './encryption/decryptAtRest';
+export { encryptAtRest, sealAtRest } from './encryption/encryptAtRest';
 export { parseAtRest } from './encryption/parseAtRest';
-export type {
-  Access,
-  AccessStep,
-  CertificateDetails,
-  ClusterMember,
-  DowngradeInfo,
-  GuardedWrite,
-  HistoryMark,
-  HttpAnswer,
-  Intermediary,
-  KeyspaceHash,
-  LostWrite,
-  MemberStatus,
-  Members,
-  TlsOptions,
-} from './etcd/clusterTypes';
-export type { Endpoint, LocalAddress, Route, Transport, UnusableAddress } from './etcd/endpoint';
+export { parseEncryptionConfiguration } from './encryption/parseEncryptionConfiguration';
+export type { Access, AccessStep } from './etcd/accessRights';
+export type { UnusableAddress } from './etcd/advertisedAddress';
+export type { CertificateDetails } from './etcd/certificates';
+export { detectTls } from './etcd/detectTls';
+export type { Endpoint } from './etcd/endpoint';
+export type { EtcdReader } from './etcd/etcdReader';
 export type {
   DeleteOptions,
   DeleteRangeOptions,
   DeleteResult,
-  EtcdReader,
   EtcdStore,
   PutOptions,
   PutResult,
   StatusOptions,
   Timeouts,
 } from './etcd/etcdStore';
+export type { HistoryMark } from './etcd/historyMark';
+export type { Intermediary } from './etcd/intermediary';
 export type { Credentials } from './etcd/internal/authentication';
 export type { ResponseHeader } from './etcd/internal/header';
 export type { KmsCiphertext, KmsStatus } from './etcd/internal/kms/kmsMessages';
 export type { AuthenticationStatus, MemberAlarm } from './etcd/internal/members/memberMessages';
 export type { SnapshotChunk, SnapshotStreamOptions } from './etcd/internal/members/snapshotStream';
 export type { UserPermissions } from './etcd/internal/userPermissions';
+export { type KmsPlugin, type KmsPluginOptions, openKmsPlugin } from './etcd/kmsPlugin';
+export type { GuardedWrite, LostWrite } from './etcd/lostWrite';
 export type { HttpOptions, MemberAccess, MemberReader } from './etcd/memberAccess';
-export {
-  detectTls,
-  type EtcdOptions,
-  type KmsPlugin,
-  type KmsPluginOptions,
-  openEtcd,
-  openKmsPlugin,
-} from './etcd/openEtcd';
+export type {
+  ClusterMember,
+  DowngradeInfo,
+  HttpAnswer,
+  KeyspaceHash,
+  MemberStatus,
+  Members,
+} from './etcd/memberStatus';
+export { type EtcdOptions, openEtcd } from './etcd/openEtcd';
+export type { TlsOptions } from './etcd/tlsOptions';
+export type { LocalAddress, Route, Transport } from './etcd/transport';
 export type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from './etcd/watchKeys';
 export { type WatchKeysOptions, watchKeys } from './etcd/watchKeys';
-export type { HealthReport } from './health/checkHealth';
-export { collectFacts, evaluateHealth } from './health/checkHealth';
-export { defaultThresholds, type HealthThresholds } from './health/checkResult';
+export { collectFacts } from './health/collectFacts';
 export { collectMembers } from './health/collectMembers';
+export { evaluateHealth } from './health/evaluateHealth';
 export type { ClusterFacts, HealthFacts, MemberFacts } from './health/healthFacts';
+export type { HealthReport } from './health/healthReport';
+export { defaultThresholds, type HealthThresholds } from './health/thresholds';
 export type { ChangeTimeline } from './inspection/changeTimeline';
+export { differenceHistory } from './inspection/differenceHistory';
 export { exportKeys } from './inspection/exportKeys';
 export { findLeftovers } from './inspection/findLeftovers';
 export { type Inspection, inspect } from './inspection/inspect';
 export { measureSpace } from './inspection/measureSpace';
 export { searchValues } from './inspection/searchValues';
 export { storedVersions } from './inspection/storedVersions';
-export { differenceHistory, whatChanged } from './inspection/whatChanged';
+export { whatChanged } from './inspection/whatChanged';
 export type { DifferenceKind, KeyDifference, KeyNumbers } from './keyspace/compareKeyspaces';
 export { type CompareOptions, type CompareProgress, compareKeyspaces } from './keyspace/compareKeyspaces';
+export { countKeys, sampleKeys } from './keyspace/countKeys';
 export { KeyCache } from './keyspace/keyCache';
-export type { LevelChild, LevelCursor } from './keyspace/keyReads';
-export { countKeys, sampleKeys } from './keyspace/keyReads';
+export { keyFromPath, pathFromKey } from './keyspace/keyPath';
 export type { KeyspaceReader, KeyWriter } from './keyspace/keyspaceReader';
-export { keyFromPath, keyText, pathFromKey } from './keyspace/keyText';
+export { keyText } from './keyspace/keyText';
+export type { LevelChild, LevelCursor } from './keyspace/levelChild';
 export { type LevelPage, type ListLevelOptions, listLevel } from './keyspace/listLevel';
 export type { HistoryEnd, HistoryReader, KeyHistory, KeyRevision } from './keyspace/liveHistory';
 export { type LiveHistoryOptions, liveHistory } from './keyspace/liveHistory';
 export { findLocks, type Lock, type Locks } from './keyspace/locks';
 export type { KeyPermission } from './keyspace/readableKeyspace';
-export { searchKeys } from './keyspace/walkKeys';
+export { searchKeys } from './keyspace/searchKeys';
 export type { AtRestNames } from './kubernetes/atRestLabel';
+export { corruptedAt } from './kubernetes/corruptedValue';
+export type { UnknownField } from './kubernetes/decodedValue';
 export { type DecodedValue, type LayerKind, layersText, type ValueFormat } from './kubernetes/decodedValue';
-export type { UnknownField } from './kubernetes/decodeMessage';
-export { corruptedAt, decodeValue, decodeValueMetadata } from './kubernetes/decodeValue';
+export { decodeValue, decodeValueMetadata } from './kubernetes/decodeValue';
+export type { Problem, ProblemCode } from './kubernetes/decodingProblem';
 export {
   type ChangedValue,
   type DescribedChange,
   type DescribeOptions,
   describeChange,
   describeDecryptedChange,
-  type FieldManager,
   type ValueChange,
-  type WriteOrigin,
-  type WrittenValue,
-  writeOrigin,
 } from './kubernetes/describeChange';
 export {
   EditError,
@@ -110,16 +109,18 @@ export {
   type ExpectedType,
   isEditError,
 } from './kubernetes/editError';
-export { type FieldChange, type FieldChanges, isCompanion, isRestart } from './kubernetes/fieldChanges';
+export type { FieldChange } from './kubernetes/fieldChange';
+export { type FieldChanges, isCompanion, isRestart } from './kubernetes/fieldChanges';
+export { hasLostLastFinalizer, hasLostNamespaceFinalizer } from './kubernetes/finalizers';
 export type { Creation } from './kubernetes/internal/create/createdObject';
 export { type EditOptions, encodeEdit, encodeNew } from './kubernetes/internal/encode/encodeEdit';
 export type { EditLanguage } from './kubernetes/internal/encode/readYamlText';
-export { isJsonObject, type JsonObject, type JsonValue, type Problem, type ProblemCode } from './kubernetes/json';
+export { isJsonObject, type JsonObject, type JsonValue } from './kubernetes/json';
 export { type Manifest, ManifestList, manifestOf, type Omission, type OmissionReason } from './kubernetes/manifests';
 export { type MergedChanges, mergeChanges } from './kubernetes/mergeChanges';
+export { definedType, newObjectText } from './kubernetes/newObjectText';
 export { bytesFromNotation, type Notation, textOfBytes } from './kubernetes/notation';
-export { hasLostLastFinalizer, hasLostNamespaceFinalizer } from './kubernetes/objectParts';
-export { definedType, newObjectText } from './kubernetes/proposals';
+export type { Envelope } from './kubernetes/objectEnvelope';
 export {
   describeGroupedKey,
   describeStoredKey,
@@ -151,35 +152,28 @@ export {
   registryPrefixes,
   resourceNameOf,
 } from './kubernetes/registryPath';
-export { type HexOptions, type RenderOptions, renderHex, renderJson, renderYaml } from './kubernetes/renderValue';
+export { type HexOptions, renderHex } from './kubernetes/renderHex';
+export { type RenderOptions, renderJson, renderYaml } from './kubernetes/renderValue';
 export { knownKinds } from './kubernetes/schema';
-export { containsSecretObject, isSecretByName } from './kubernetes/secretNames';
+export { containsSecretObject, isSecretByName } from './kubernetes/secretObjects';
 export { namesSecret } from './kubernetes/shownValue';
 export { decodeContent, isTooLargeToUnpack, packLike, packValue, unpackValue } from './kubernetes/unpackValue';
 export { parseFieldQuery } from './kubernetes/valueQuery';
-export type { Envelope, WireField } from './kubernetes/wireFormat';
+export type { WireField } from './kubernetes/wireStructure';
+export { type FieldManager, type WriteOrigin, type WrittenValue, writeOrigin } from './kubernetes/writeOrigin';
+export { checkPlan } from './operations/awaitCluster';
 export {
   checkEtcdUpgrade,
   clusterRelease,
   type EtcdUpgradeReport,
   type MemberConfiguration,
-  type MemberRecords,
-  type RefusedFlag,
-  readMemberRecords,
   type UpgradeObstacle,
   upgradeTargets,
 } from './operations/checkEtcdUpgrade';
-export {
-  checkPlan,
-  interruptedRun,
-  type JournalEntry,
-  type MemberChange,
-  type Plan,
-  type PlanMember,
-  type PlanStep,
-  type Surprise,
-  votesOf,
-} from './operations/plan';
+export type { RefusedFlag } from './operations/etcdFlags';
+export { type MemberRecords, readMemberRecords } from './operations/memberRecords';
+export { type MemberChange, type Plan, type PlanMember, type PlanStep, votesOf } from './operations/plan';
+export type { Surprise } from './operations/planConditions';
 export {
   defragmentations,
   dispensableMembers,
@@ -192,6 +186,7 @@ export {
   type SpaceCause,
   type SpaceForecast,
 } from './operations/planFreeSpace';
+export { interruptedRun, type JournalEntry } from './operations/planJournal';
 export { type MemberObstacle, type MemberPlan, planMemberChange } from './operations/planMembers';
 export { type PlanEvent, type PlanReport, type RunPlanOptions, runPlan, type StepReport } from './operations/runPlan';
 export {
@@ -199,43 +194,29 @@ export {
   type SaveProgress,
   type SaveSnapshotOptions,
   saveSnapshot,
-  snapshotSources,
 } from './operations/saveSnapshot';
+export { snapshotSources } from './operations/snapshotSources';
+export type { DamagedPage, DamageReason, DamageReport } from './snapshot/damageReport';
+export { metaPagesEnd, readDatabaseLayout } from './snapshot/databaseLayout';
 export { findDatabase } from './snapshot/findDatabase';
 export type { EventOptions, SnapshotEvent } from './snapshot/internal/indexedStore';
 export type { EntryGap } from './snapshot/internal/wal/logEntries';
-export {
-  describeSnapshot,
-  openForReading,
-  openSnapshot,
-  type SnapshotStore,
-  snapshotStatus,
-} from './snapshot/openSnapshot';
+export { describeSnapshot, openForReading, openSnapshot, snapshotStatus } from './snapshot/openSnapshot';
+export { openWriteAheadLog, type WriteAheadLogOptions } from './snapshot/openWriteAheadLog';
 export { rebuildSnapshot } from './snapshot/rebuildSnapshot';
 export { type JobOptions, runInThread } from './snapshot/runJob';
-export {
-  type DamagedPage,
-  type DamageReason,
-  type DamageReport,
-  type DigestState,
-  digestBytes,
-  metaPagesEnd,
-  readDatabaseLayout,
-  type SnapshotAlarm,
-  type SnapshotBucket,
-  type SnapshotDescription,
-  type SnapshotFacts,
-  type SnapshotLease,
-  type SnapshotMember,
-  type SnapshotStatus,
+export type {
+  SnapshotAlarm,
+  SnapshotBucket,
+  SnapshotDescription,
+  SnapshotFacts,
+  SnapshotLease,
+  SnapshotMember,
+  SnapshotStatus,
 } from './snapshot/snapshotDescription';
-export {
-  type DatedRevision,
-  type LogReport,
-  openWriteAheadLog,
-  type WriteAheadLog,
-  type WriteAheadLogOptions,
-} from './snapshot/writeAheadLog';
+export { type DigestState, digestBytes } from './snapshot/snapshotDigest';
+export type { SnapshotStore } from './snapshot/snapshotStore';
+export type { DatedRevision, LogReport, WriteAheadLog } from './snapshot/writeAheadLog';
 export { applyChanges, type ChangeReport } from './writes/applyChanges';
 export { type ChangePlan, type DesiredKey, planChanges } from './writes/changePlan';
 export { undoOf } from './writes/undo';

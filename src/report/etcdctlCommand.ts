@@ -1,7 +1,7 @@
 import { groupBy } from '../core/base/collections';
-import { listRoutes, parseRoute } from '../core/base/locations';
-import { shellWord } from '../core/base/safeText';
-import { usesPowerShell } from '../core/base/thisMachine';
+import { usesPowerShell } from '../core/base/localShell';
+import { listRoutes, parseRoute } from '../core/base/routeName';
+import { shellWord } from '../core/base/shellQuoting';
 import { type ConnectionConfiguration, sshHosts } from './connectionConfiguration';
 
 /**

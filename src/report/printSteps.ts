@@ -2,10 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../core/base/collections';
-import { shellWord } from '../core/base/safeText';
-import { distributionOf, isLocalStep, writeCommands, writeScript } from '../core/nodes/distributions';
-import { check } from '../core/nodes/driver';
-import type { NodeSetup, NodeStep } from '../core/nodes/nodeProfile';
+import { shellWord } from '../core/base/shellQuoting';
+import { distributionOf } from '../core/nodes/distributions';
+import { isLocalStep, writeCommands, writeScript } from '../core/nodes/nodeScript';
+import type { NodeSetup } from '../core/nodes/nodeSetup';
+import type { NodeStep } from '../core/nodes/nodeStep';
+import { check } from '../core/nodes/scriptGuards';
 import { shortened } from './messageText';
 import { describeNodeStep } from './nodeStepTexts';
 

@@ -1,4 +1,4 @@
-import { keepingBytes, usesPowerShell } from '../core/base/thisMachine';
+import { keepingBytes, usesPowerShell } from '../core/base/localShell';
 import { internalRecords, isResourceName } from '../core/kubernetes/registryObjects';
 
 /**

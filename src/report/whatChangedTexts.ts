@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../core/base/collections';
 import { leaseText } from '../core/base/keyValue';
-import { visible } from '../core/base/safeText';
+import { visible } from '../core/base/visibleText';
 import type {
   ChangeTimeline,
   PathStep,

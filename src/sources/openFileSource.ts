@@ -8,7 +8,7 @@ import {
   snapshotSource,
   walSource,
 } from '../capabilities/source';
-import type { SnapshotStore } from '../core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../core/snapshot/snapshotStore';
 import { readFormat } from '../core/snapshot/unpacking';
 import type { ConnectionConfiguration, LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';

@@ -10,7 +10,7 @@ import type { AnyCapability, Sources } from '../../src/capabilities/capability';
 import { optionName } from '../../src/capabilities/commandText';
 import { defaultLimit } from '../../src/capabilities/listed';
 import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
-import { prefixRange } from '../../src/core/base/keyValue';
+import { prefixRange } from '../../src/core/base/keyRange';
 import { openSnapshot } from '../../src/core/snapshot/openSnapshot';
 import { commandList } from '../../src/manifest/commandList';
 import { type CommandName, commands } from '../../src/manifest/commands';

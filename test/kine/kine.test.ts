@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText as bytes, emptyBytes } from '../../src/core/base/bytes';
 import { presentItems } from '../../src/core/base/collections';
-import { type KeyValue, nextKey, prefixRange, type RangeRequest } from '../../src/core/base/keyValue';
+import { nextKey, prefixRange } from '../../src/core/base/keyRange';
+import type { KeyValue, RangeRequest } from '../../src/core/base/keyValue';
 import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../src/core/etcd/openEtcd';
 import type { WatchEvent, WatchOptions } from '../../src/core/etcd/watchKeys';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Database } from 'node-sqlite3-wasm';
 import { parse } from 'yaml';
-import { minKeysOfThread } from '../../src/core/inspection/inspect';
+import { minKeysOfThread } from '../../src/core/inspection/valueMapper';
 import { guardScript } from '../../src/sources/tunnels/helperScripts';
 import { type Environment, ended, plainEnvironment } from '../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../support/etcd/startEtcd';

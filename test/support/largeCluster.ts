@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { bytesFromText, latin1FromBytes } from '../../src/core/base/bytes';
 import { openEtcd } from '../../src/core/etcd/openEtcd';
 import { decodeValue } from '../../src/core/kubernetes/decodeValue';
+import { hasEnvelope } from '../../src/core/kubernetes/objectEnvelope';
 import { renderYaml } from '../../src/core/kubernetes/renderValue';
-import { hasEnvelope } from '../../src/core/kubernetes/wireFormat';
 import { type StoredKey, storedKeys } from './kubernetesA';
 
 const namespaces = ['observability', 'payments', 'shop', 'tenant-a'];

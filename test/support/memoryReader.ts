@@ -1,8 +1,8 @@
 import { bytesFromText, compareBytes, equalBytes } from '../../src/core/base/bytes';
 import { EtcdscopeError, throwIfAborted } from '../../src/core/base/errors';
+import { endOfKeyspace } from '../../src/core/base/keyRange';
 import {
   type CallOptions,
-  endOfKeyspace,
   type KeyValue,
   noValue,
   type RangeRequest,

@@ -8,11 +8,12 @@ import { EtcdscopeError } from '../../src/core/base/errors';
 import type { HashFacts } from '../../src/core/health/healthFacts';
 import { decideMemberState, findDivergedMembers, type MemberObservation } from '../../src/core/health/memberState';
 import { assumeSetup } from '../../src/core/nodes/distributions';
-import type { NodeShell } from '../../src/core/nodes/driver';
-import type { NodeStep } from '../../src/core/nodes/nodeProfile';
+import type { NodeShell } from '../../src/core/nodes/nodeShell';
+import type { NodeStep } from '../../src/core/nodes/nodeStep';
+import { journalFile } from '../../src/core/repair/earlierRepair';
 import { findEarlierRepair, type RepairJournal } from '../../src/core/repair/internal/repairJournal';
 import type { ObservedCluster, ObservedMember } from '../../src/core/repair/observedCluster';
-import { journalFile, refuse } from '../../src/core/repair/repairPlan';
+import { refuse } from '../../src/core/repair/repairRefusal';
 import { type RepairFailure, type RepairRun, runRepair } from '../../src/core/repair/runRepair';
 
 /** `changed` has a different value, `restored` a separate history, and `founded` an empty cluster. */

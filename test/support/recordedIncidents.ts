@@ -2,11 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { KeyValue, RangeRequest, RangeResult } from '../../src/core/base/keyValue';
-import { isInRange } from '../../src/core/keyspace/keyspaceReader';
+import { isInRange } from '../../src/core/keyspace/spans';
 import type { Write, WriteHistory, WriteSpan } from '../../src/core/keyspace/writeHistory';
 import { decodeValue } from '../../src/core/kubernetes/decodeValue';
 import { encodeEdit } from '../../src/core/kubernetes/internal/encode/encodeEdit';
-import { openWriteAheadLog, type WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '../../src/core/snapshot/openWriteAheadLog';
+import type { WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
 import { repositoryRoot } from './repositoryRoot';
 import { temporaryFolder } from './temporaryFolder';
 

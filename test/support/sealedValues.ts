@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ConnectionVaults } from '../../src/capabilities/encryption/shared/vaultsByConnection';
-import { encryptAtRest } from '../../src/core/encryption/atRestCiphers';
-import { parseEncryptionConfiguration } from '../../src/core/encryption/configurationText';
+import { encryptAtRest } from '../../src/core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '../../src/core/encryption/parseEncryptionConfiguration';
 import type { Connection } from '../../src/vscode/shared/connections/connection';
 import { temporaryFolder } from './temporaryFolder';
 

@@ -1,7 +1,7 @@
 import { clusterSource, type Source, snapshotSource, walSource } from '../../src/capabilities/source';
 import type { EtcdStore } from '../../src/core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../src/core/keyspace/keyspaceReader';
-import type { SnapshotStore } from '../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../src/core/snapshot/snapshotStore';
 import type { WriteAheadLog } from '../../src/core/snapshot/writeAheadLog';
 import type { ConnectionConfiguration } from '../../src/report/connectionConfiguration';
 import type { Connection } from '../../src/vscode/shared/connections/connection';

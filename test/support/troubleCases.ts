@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { diagnoseCapability } from '../../src/capabilities/diagnosis';
 import { type Diagnosis, diagnose } from '../../src/core/diagnosis/diagnose';
-import { archiveEntries } from '../../src/core/snapshot/findDatabase';
+import { archiveEntries } from '../../src/core/snapshot/archiveEntries';
 import { textOfReport } from '../../src/report/writers/reportText';
 import { repositoryRoot } from './repositoryRoot';
 

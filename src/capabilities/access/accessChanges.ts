@@ -6,12 +6,12 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes, equalBytes } from '../../core/base/bytes';
 import { EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
-import { type KeyRange, prefixRange } from '../../core/base/keyValue';
+import { type KeyRange, prefixRange } from '../../core/base/keyRange';
 import { text } from '../../core/base/shape';
-import type { Access, AccessStep } from '../../core/etcd/clusterTypes';
+import type { Access, AccessStep } from '../../core/etcd/accessRights';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
-import { findRegistries } from '../../core/health/kubernetesFacts';
-import { isInRange, reaches } from '../../core/keyspace/keyspaceReader';
+import { findRegistries } from '../../core/health/findRegistries';
+import { isInRange, reaches } from '../../core/keyspace/spans';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';

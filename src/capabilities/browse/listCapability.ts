@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes } from '../../core/base/bytes';
 import type { ShapeType } from '../../core/base/shape';
-import type { LevelChild, LevelCursor } from '../../core/keyspace/keyReads';
-import { countKeys } from '../../core/keyspace/keyReads';
+import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
+import type { LevelChild, LevelCursor } from '../../core/keyspace/levelChild';
 import { listLevel } from '../../core/keyspace/listLevel';
 import { walkKeys } from '../../core/keyspace/walkKeys';
 import { usualDirectories } from '../../core/kubernetes/registryPath';

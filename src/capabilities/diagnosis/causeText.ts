@@ -1,9 +1,10 @@
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import { inferSetup } from '../../core/diagnosis/diagnose';
 import type { Finding } from '../../core/diagnosis/finding';
+import { inferSetup } from '../../core/diagnosis/inferSetup';
 import type { Member } from '../../core/diagnosis/knownMember';
 import { distributionOf } from '../../core/nodes/distributions';
-import type { NodeSetup, NodeStep } from '../../core/nodes/nodeProfile';
+import type { NodeSetup } from '../../core/nodes/nodeSetup';
+import type { NodeStep } from '../../core/nodes/nodeStep';
 import { quotedText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';
 import { namesOfMembers, type Remedy } from './remedies';

@@ -2,8 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../core/base/collections';
-import { shellWord } from '../../core/base/safeText';
-import type { Cluster } from '../../core/diagnosis/clusterPicture';
+import { shellWord } from '../../core/base/shellQuoting';
+import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
 import type { Member } from '../../core/diagnosis/knownMember';
 
 /** Returns the members that answer, grouped by their data. */

@@ -2,10 +2,10 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { areOutvoted } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { nameRun } from '../../core/nodes/nodeProfile';
+import { areOutvoted } from '../../core/diagnosis/membership';
+import { nameRun } from '../../core/nodes/nodeStep';
 import { comment, printSteps, untriedText } from '../../report/printSteps';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { describeDefect, endingTexts } from './endingTexts';

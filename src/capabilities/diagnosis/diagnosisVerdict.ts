@@ -2,11 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { areCompared, type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
+import { type Cluster, currentRun } from '../../core/diagnosis/diagnosedCluster';
 import { second } from '../../core/diagnosis/evidence';
 import type { Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import { countOf } from '../../core/health/memberMetrics';
+import { areCompared } from '../../core/diagnosis/membership';
+import { countOf } from '../../core/health/histogram';
 import { millisecondsText, numberText } from '../../report/messageText';
 import { goodIfSeen, type Verdict } from '../../report/verdict';
 import { wordsOf } from './causeText';

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
+import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
 import type { Evidence } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { costsOf } from '../../core/diagnosis/finding';
+import { costsOf } from '../../core/diagnosis/findingDetails';
 import type { Run } from '../../core/diagnosis/memberRun';
 import { buildTable } from '../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';

@@ -1,7 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/clusterPicture';
-import { witnessOfRemoval } from '../../core/diagnosis/finding';
-import { type DataDirectory, type DirectoryProblem, newestOf, preventsStart } from '../../core/diagnosis/memberFiles';
+import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
+import { witnessOfRemoval } from '../../core/diagnosis/findingDetails';
+import {
+  type DataDirectory,
+  type DirectoryProblem,
+  newestOf,
+  preventsStart,
+} from '../../core/diagnosis/memberDirectory';
 import { keysText, nameText, numberText, shortened } from '../../report/messageText';
 import type { ReportFinding, ReportSection } from '../../report/reportView';
 

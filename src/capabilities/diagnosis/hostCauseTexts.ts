@@ -2,14 +2,18 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { shellWord } from '../../core/base/safeText';
-import { isAlone } from '../../core/diagnosis/clusterPicture';
-import { inferFlag, inferSetup, suggestFlag } from '../../core/diagnosis/diagnose';
-import { compareAuthorities, refusedFlagsOf } from '../../core/diagnosis/finding';
+import { shellWord } from '../../core/base/shellQuoting';
+import { isAlone } from '../../core/diagnosis/diagnosedCluster';
+import { compareAuthorities, refusedFlagsOf } from '../../core/diagnosis/findingDetails';
+import { inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
-import { flagName } from '../../core/diagnosis/memberFiles';
-import { distributionOf, writeCommands } from '../../core/nodes/distributions';
-import { blanks, hostOf, stepsOn } from '../../core/nodes/nodeProfile';
+import { flagName } from '../../core/diagnosis/settingsFile';
+import { suggestFlag } from '../../core/diagnosis/suggestFlag';
+import { distributionOf } from '../../core/nodes/distributions';
+import { writeCommands } from '../../core/nodes/nodeScript';
+import { blanks } from '../../core/nodes/nodeSetup';
+import { stepsOn } from '../../core/nodes/nodeStep';
+import { hostOf } from '../../core/nodes/urlParts';
 import { millisecondsText } from '../../report/messageText';
 import type { CauseText, Words } from './causeText';
 import {

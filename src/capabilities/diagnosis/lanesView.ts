@@ -1,6 +1,6 @@
 /** The picture of what each member did. */
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/clusterPicture';
+import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
 import { hour } from '../../core/diagnosis/evidence';
 import { endOf, faultsOf, lastOf, type Run } from '../../core/diagnosis/memberRun';
 import { nameText, textLanguage } from '../../report/messageText';

@@ -1,15 +1,17 @@
 /** Causes in the data of a member, and in who the members are. */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../core/base/safeText';
-import { areOutvoted, currentRun } from '../../core/diagnosis/clusterPicture';
-import { inferSetup } from '../../core/diagnosis/diagnose';
-import { defaultPeerUrl, findVersion } from '../../core/diagnosis/finding';
+import { shellWord } from '../../core/base/shellQuoting';
+import { currentRun } from '../../core/diagnosis/diagnosedCluster';
+import { defaultPeerUrl, findVersion } from '../../core/diagnosis/findingDetails';
+import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { endOf } from '../../core/diagnosis/memberRun';
+import { areOutvoted } from '../../core/diagnosis/membership';
 import { distributionOf } from '../../core/nodes/distributions';
-import { joinExisting, planJoin } from '../../core/nodes/driver';
-import { formatInitialCluster, type NodeStep, stepsOn } from '../../core/nodes/nodeProfile';
+import { formatInitialCluster } from '../../core/nodes/nodeSetup';
+import { type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
+import { joinExisting, planJoin } from '../../core/nodes/planRejoin';
 import { shortened } from '../../report/messageText';
 import { comment } from '../../report/printSteps';
 import { forceNewClusterAdvice } from '../../report/quorumText';

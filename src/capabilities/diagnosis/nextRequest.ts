@@ -2,17 +2,18 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { shellWord } from '../../core/base/safeText';
-import { isLoopback } from '../../core/base/thisMachine';
-import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
+import { isLoopback } from '../../core/base/localAddresses';
+import { shellWord } from '../../core/base/shellQuoting';
+import type { CodeArea } from '../../core/diagnosis/codeAreas';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import { inferSetup } from '../../core/diagnosis/diagnose';
-import type { CodeArea } from '../../core/diagnosis/evidence';
+import { type Cluster, currentRun } from '../../core/diagnosis/diagnosedCluster';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
+import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { maxExcerptLines, type Run } from '../../core/diagnosis/memberRun';
 import { distributionOf } from '../../core/nodes/distributions';
-import { blanks, hostOf } from '../../core/nodes/nodeProfile';
+import { blanks } from '../../core/nodes/nodeSetup';
+import { hostOf } from '../../core/nodes/urlParts';
 import { namesOfMembers, writeClusterCommand } from './remedies';
 
 export interface NextRequest {

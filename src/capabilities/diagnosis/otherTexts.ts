@@ -1,9 +1,9 @@
 /** What is wrong without a known cause, what is only worth knowing, and what was not read. */
 
 import * as l10n from '@vscode/l10n';
+import type { UnreadReason } from '../../core/diagnosis/diagnosticFile';
 import { hasYear, minute, second } from '../../core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import type { UnreadReason } from '../../core/diagnosis/liveAnswer';
 import type { Period } from '../../core/diagnosis/memberRun';
 import { mergedSpans } from '../../core/diagnosis/memberRun';
 import { distributionOf } from '../../core/nodes/distributions';

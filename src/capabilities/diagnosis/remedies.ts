@@ -3,24 +3,20 @@
 import { isIPv4 } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { shellWord } from '../../core/base/safeText';
-import { findRepeatedLoopback } from '../../core/base/thisMachine';
-import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
-import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/diagnose';
+import { findRepeatedLoopback } from '../../core/base/localAddresses';
+import { shellWord } from '../../core/base/shellQuoting';
+import { type Cluster, isAlone } from '../../core/diagnosis/diagnosedCluster';
 import type { Finding } from '../../core/diagnosis/finding';
-import { findUnusedDatabases, lossesOfData } from '../../core/diagnosis/finding';
+import { lossesOfData } from '../../core/diagnosis/finding';
+import { findUnusedDatabases } from '../../core/diagnosis/findingDetails';
+import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
-import { distributionOf, distributions, writeCommands } from '../../core/nodes/distributions';
-import type { Rejoin } from '../../core/nodes/driver';
-import {
-  blanks,
-  type CertificateRole,
-  hostOf,
-  type NodeSetup,
-  type NodeStep,
-  peerPortOf,
-  stepsOn,
-} from '../../core/nodes/nodeProfile';
+import { distributionOf, distributions } from '../../core/nodes/distributions';
+import { writeCommands } from '../../core/nodes/nodeScript';
+import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
+import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
+import type { Rejoin } from '../../core/nodes/planRejoin';
+import { hostOf, peerPortOf } from '../../core/nodes/urlParts';
 import { firstNames, nameText, shortened } from '../../report/messageText';
 import { directoriesOf } from './directorySection';
 

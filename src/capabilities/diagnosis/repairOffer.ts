@@ -5,17 +5,13 @@ import { hasCode } from '../../core/base/errors';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { peerUrlOf } from '../../core/diagnosis/knownMember';
-import { readRunTime } from '../../core/nodes/nodeProfile';
-import {
-  isNameOf,
-  isSamePeer,
-  listMachines,
-  type ObservedCluster,
-  observeCluster,
-} from '../../core/repair/observedCluster';
-import { type Decisions, followAdvice, planCourse, type RepairAction } from '../../core/repair/planRepair';
-import type { RepairRefusal } from '../../core/repair/repairPlan';
-import { type EarlierRepair, isOpen } from '../../core/repair/repairPlan';
+import { readRunTime } from '../../core/nodes/nodeStep';
+import { type EarlierRepair, isOpen } from '../../core/repair/earlierRepair';
+import { listMachines } from '../../core/repair/machines';
+import { type Decisions, followAdvice, planCourse, type RepairAction } from '../../core/repair/nextAction';
+import { observeCluster } from '../../core/repair/observeCluster';
+import { isNameOf, isSamePeer, type ObservedCluster } from '../../core/repair/observedCluster';
+import type { RepairRefusal } from '../../core/repair/repairRefusal';
 import { shortened } from '../../report/messageText';
 import { describeNodeStep } from '../../report/nodeStepTexts';
 import { utcTimeText } from '../timeSpanTexts';

@@ -1,19 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
-import { type KeyRange, prefixRange } from '../../core/base/keyValue';
-import { replacePrivateFile } from '../../core/base/ownFiles';
+import { type KeyRange, prefixRange } from '../../core/base/keyRange';
+import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ShapeType } from '../../core/base/shape';
-import {
-  type ExportFormat,
-  type ExportOptions,
-  exportEnd,
-  exportFolder,
-  exportKeys,
-} from '../../core/inspection/exportKeys';
+import { exportFolder } from '../../core/inspection/exportFolder';
+import { type ExportFormat, type ExportOptions, exportEnd, exportKeys } from '../../core/inspection/exportKeys';
 import type { InspectionProgress } from '../../core/inspection/inspect';
-import { countKeys, currentRevision, readPast } from '../../core/keyspace/keyReads';
+import { countKeys } from '../../core/keyspace/countKeys';
+import type { HeldStates } from '../../core/keyspace/heldStates';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { HeldStates } from '../../core/keyspace/writeHistory';
+import { currentRevision, readPast } from '../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';

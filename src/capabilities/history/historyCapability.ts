@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import type { ShapeType } from '../../core/base/shape';
-import { readKey } from '../../core/keyspace/keyReads';
 import { keyText } from '../../core/keyspace/keyText';
 import type { HistoryEnd } from '../../core/keyspace/liveHistory';
+import { readKey } from '../../core/keyspace/readKey';
 import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import type { FoundUser } from '../../core/kubernetes/auditLog';
 import type { describeChange } from '../../core/kubernetes/describeChange';

@@ -1,6 +1,6 @@
 import type { CallOptions } from '../../core/base/keyValue';
-import { readPast } from '../../core/keyspace/keyReads';
 import { type KeyHistory, liveHistory } from '../../core/keyspace/liveHistory';
+import { readPast } from '../../core/keyspace/readKey';
 import type { Source } from '../source';
 import { joinFiles, type UnusedFiles } from './joinFiles';
 import type { SourcedRevision } from './revisionRow';

@@ -1,10 +1,10 @@
 import { isOutage } from '../../core/base/errors';
-import type { KeyRange } from '../../core/base/keyValue';
+import type { KeyRange } from '../../core/base/keyRange';
 import { keyText } from '../../core/keyspace/keyText';
 import type { AppliedChange } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
 import type { ChangePlan } from '../../core/writes/changePlan';
-import { continueChanges } from '../../core/writes/moveKeys';
+import { continueChanges } from '../../core/writes/continueChanges';
 import { keysText, numberText } from '../../report/messageText';
 import type { ApplyContext, ChangeOutcome, ClusterChange } from '../clusterChange';
 import { outcomeSentences } from './outcomeSentences';

@@ -1,15 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '../../core/base/bytes';
 import { groupBy } from '../../core/base/collections';
-import { yieldIfDue } from '../../core/base/concurrency';
 import { throwIfAborted } from '../../core/base/errors';
+import { yieldIfDue } from '../../core/base/eventLoop';
 import type { CallOptions } from '../../core/base/keyValue';
-import { delimitersFrom, parentOf } from '../../core/keyspace/keyPattern';
+import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { dependsOnNeighbors, formatChanges } from '../../core/kubernetes/describeChange';
+import { dependsOnNeighbors, formatChanges } from '../../core/kubernetes/formatChanges';
 import { objectAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { PlannedChange } from '../../core/writes/changePlan';

@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { textFromBytes } from '../../core/base/bytes';
 import { presentItems } from '../../core/base/collections';
-import { yieldIfDue } from '../../core/base/concurrency';
-import { hostNamesIn } from '../../core/keyspace/compareKeyspaces';
+import { yieldIfDue } from '../../core/base/eventLoop';
+import { hostNamesIn } from '../../core/keyspace/hostNames';
+import { credentialsIn } from '../../core/kubernetes/credentials';
 import type { MessageType, MessageTypeOf } from '../../core/kubernetes/messageType';
 import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
-import { credentialsIn, isSecretByName } from '../../core/kubernetes/secretNames';
+import { isSecretByName } from '../../core/kubernetes/secretObjects';
 import { namesSecret } from '../../core/kubernetes/shownValue';
 import { textOfMessageInThread } from '../../core/kubernetes/textThread';
 import { decodeContent, isTooLargeToUnpack } from '../../core/kubernetes/unpackValue';

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
-import { findUtf16, readRegularFile, toUtf8 } from '../../core/base/regularFile';
+import { readRegularFile } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
+import { findUtf16, toUtf8 } from '../../core/base/textFile';
 import { marksIncomplete } from '../../core/inspection/exportKeys';
-import { readKeyRecord } from '../../core/keyspace/keyReads';
+import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import type { DesiredKey } from '../../core/writes/changePlan';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
-import type { EtcdReader } from '../../core/etcd/etcdStore';
-import { countKeys } from '../../core/keyspace/keyReads';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
+import { countKeys } from '../../core/keyspace/countKeys';
 import { type InterruptedChange, writtenKeys } from '../../core/writes/changeJournal';
 import { keysText, numberText } from '../../report/messageText';
 

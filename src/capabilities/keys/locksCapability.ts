@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
-import { currentRevision } from '../../core/keyspace/keyReads';
 import { keyText } from '../../core/keyspace/keyText';
+import { currentRevision } from '../../core/keyspace/readKey';
 import { buildTable } from '../../report/buildTable';
 import { prefixFromInput } from '../../report/keyInput';
 import { durationText, numberText } from '../../report/messageText';

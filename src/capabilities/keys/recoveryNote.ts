@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { yieldIfDue } from '../../core/base/concurrency';
+import { yieldIfDue } from '../../core/base/eventLoop';
 import type { KeyValue } from '../../core/base/keyValue';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../core/writes/applyChanges';

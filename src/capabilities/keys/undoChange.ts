@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import type { FormerStates } from '../../core/writes/changeJournal';
 import { type JournaledChange, journaled } from '../../core/writes/changeJournal';
-import { undoMove, undoRewrite } from '../../core/writes/moveKeys';
+import type { FormerStates } from '../../core/writes/formerStates';
+import { undoMove } from '../../core/writes/moveKeys';
+import { undoRewrite } from '../../core/writes/rewriteValues';
 import { type UndoOptions, type UndoResult, undoChanges, undoDeletion } from '../../core/writes/undo';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';

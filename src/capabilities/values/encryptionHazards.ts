@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../core/base/collections';
 import { hasCode } from '../../core/base/errors';
-import { type KeyValue, prefixRange } from '../../core/base/keyValue';
-import type { ProviderCheck } from '../../core/encryption/atRestCiphers';
+import { prefixRange } from '../../core/base/keyRange';
+import type { KeyValue } from '../../core/base/keyValue';
+import type { ProviderCheck } from '../../core/encryption/keyCandidates';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { StoredPlace } from '../../core/kubernetes/registryObjects';
 import { namesOf } from '../../report/keyInput';

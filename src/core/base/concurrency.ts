@@ -1,21 +1,8 @@
-/** Limits, interleaves and cancels work that runs at the same time. */
-
-import { setMaxListeners } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
-import pLimit, { type LimitFunction } from 'p-limit';
-import { EtcdscopeError, hasCode, throwIfAborted } from './errors';
-import type { CallOptions } from './keyValue';
-
-/** Calls the listener when the signal fires. Returns a function that removes the listener. */
-export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
-  if (!signal) {
-    return () => {};
-  }
-  // Hundreds of calls can share a signal for a while. Node would report this as a leak.
-  setMaxListeners(0, signal);
-  signal.addEventListener('abort', listener, { once: true });
-  return () => signal.removeEventListener('abort', listener);
-}
+/** Limits and interleaves work that runs at the same time. */
+import type { LimitFunction } from 'p-limit';
+import pLimit from 'p-limit';
+import { onAbort } from './abortSignals';
+import { EtcdscopeError, throwIfAborted } from './errors';
 
 /** Runs a limited number of tasks at once, in the order of their calls. It adds cancellation to p-limit. */
 export class Limiter {
@@ -53,19 +40,6 @@ export async function mapAtOnce<Item, Result>(
 ): Promise<Result[]> {
   const limit = pLimit(maxRunning);
   return Promise.all(items.map(item => limit(task, item))).finally(() => limit.clearQueue());
-}
-
-/** Milliseconds. In VS Code, all extensions share one thread, and none of them responds while one works. */
-const maxWork = 5;
-
-let lastYield = 0;
-
-/** Lets the event loop run if it may not have run for some time. Call this between the steps of any long work. */
-export async function yieldIfDue(): Promise<void> {
-  if (performance.now() - lastYield > maxWork) {
-    await setImmediate();
-    lastYield = performance.now();
-  }
 }
 
 /**
@@ -116,72 +90,22 @@ export async function* interleave<Item>(
 }
 
 /**
- * Waits for work that other callers can also wait for. The signal ends the waiting (code `cancelled`), not the work.
+ * Resolves with the first answer that matches, or with undefined if all have arrived and none matches. If none matches
+ * and some failed, rejects with the first failure.
  */
-export async function withSignal<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  // If this caller has already stopped, nobody else may handle a failure of the work, which would end the process.
-  work.catch(() => undefined);
-  throwIfAborted(signal);
-  return new Promise<T>((resolve, reject) => {
-    const forget = onAbort(signal, () => reject(new EtcdscopeError('cancelled')));
-    work.then(resolve, reject).finally(forget);
-  });
-}
-
-/** Resolves after the given time, or as soon as the signal fires. */
-export function pause(milliseconds: number, signal: AbortSignal | undefined): Promise<void> {
-  return new Promise(resolve => {
-    const end = () => {
-      clearTimeout(timer);
-      forget();
-      resolve();
-    };
-    const timer = setTimeout(end, milliseconds);
-    const forget = onAbort(signal, end);
-    if (signal?.aborted) {
-      end();
-    }
-  });
-}
-
-/** The options of a call to one member, which always has a timeout. */
-export interface MemberCallOptions extends CallOptions {
-  /** The time limit for the whole call, including the connection setup. After it, `call.timeout` is thrown. */
-  readonly timeoutMilliseconds: number;
-  /** Milliseconds that it can take in addition, as long as its connection delivers data. */
-  readonly transferMilliseconds?: number;
-}
-
-/**
- * Waits for the work until its deadline. Then aborts its signal, without waiting for the work to end.
- *
- * @throws {EtcdscopeError} `call.timeout` with facts `endpoint` and `milliseconds`; `cancelled` after the caller's
- * signal fires; whatever the work throws.
- */
-export function withinDeadline<Result>(
-  endpoint: string,
-  { timeoutMilliseconds, signal }: MemberCallOptions,
-  work: (signal: AbortSignal) => Promise<Result>,
-): Promise<Result> {
-  throwIfAborted(signal);
-  const ending = new AbortController();
-  return new Promise<Result>((resolve, reject) => {
-    const end = (error: EtcdscopeError) => {
-      reject(error);
-      ending.abort();
-    };
-    const timeout = () => new EtcdscopeError('call.timeout', { endpoint, milliseconds: timeoutMilliseconds });
-    const timer = setTimeout(() => end(timeout()), timeoutMilliseconds);
-    const forget = onAbort(signal, () => end(new EtcdscopeError('cancelled', { endpoint })));
-    const finish = () => {
-      clearTimeout(timer);
-      forget();
-    };
-    work(ending.signal)
-      .then(resolve, (error: unknown) => {
-        // The signal only stops the work. The reason, timeout or cancellation, is known only here.
-        reject(hasCode(error, 'cancelled') && !signal?.aborted ? timeout() : error);
-      })
-      .finally(finish);
+export function firstThat<Answer>(
+  answers: readonly Promise<Answer>[],
+  fits: (answer: Answer) => boolean,
+): Promise<Answer | undefined> {
+  return new Promise((resolve, reject) => {
+    const failures: unknown[] = [];
+    const checked = answers.map(coming =>
+      coming.then(
+        answer => fits(answer) && resolve(answer),
+        (failure: unknown) => failures.push(failure),
+      ),
+    );
+    // Has no effect if an answer has fitted.
+    void Promise.all(checked).then(() => (failures.length > 0 ? reject(failures[0]) : resolve(undefined)));
   });
 }

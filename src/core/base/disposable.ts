@@ -1,7 +1,9 @@
-/** Things that must be released, and events to which one subscribes. */
-
-// Register every long-lived object you create. A store that is already disposed immediately disposes objects that are
-// added.
+/**
+ * Things that must be released.
+ *
+ * Register every long-lived object you create. A store that is already disposed immediately disposes objects that are
+ * added.
+ */
 
 export interface Disposable {
   dispose(): void;
@@ -75,29 +77,5 @@ export abstract class DisposableOwner implements Disposable {
 
   dispose(): void {
     this.disposables.dispose();
-  }
-}
-
-/** Subscribes a listener, as in `onDidX(listener)`. Compatible with VS Code's own events. */
-export type Event<T> = (listener: (value: T) => void) => Disposable;
-
-export class Emitter<T> implements Disposable {
-  private readonly listeners = new Set<{ readonly call: (value: T) => void }>();
-
-  readonly event: Event<T> = listener => {
-    const entry = { call: listener };
-    this.listeners.add(entry);
-    return toDisposable(() => this.listeners.delete(entry));
-  };
-
-  /** Calls all listeners. Listeners that are added or removed in the meantime take effect with the next value. */
-  fire(value: T): void {
-    for (const listener of [...this.listeners]) {
-      listener.call(value);
-    }
-  }
-
-  dispose(): void {
-    this.listeners.clear();
   }
 }

@@ -1,46 +1,20 @@
-/** Reads files and their lines within limits, and never waits for a named pipe. */
-
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { constants, rmSync, type Stats } from 'node:fs';
-import { access, type FileHandle, open, stat } from 'node:fs/promises';
+/**
+ * Opens, reads and creates regular files within limits, and never waits for a named pipe.
+ *
+ * The only module that opens files (a test verifies this). Opening a named pipe blocks until a process opens its other
+ * end, and it blocks one of the four threads that do all file access of a process (libuv's thread pool). Four pipes in
+ * place of snapshots prevented every extension in the window from reading files.
+ */
+import type { Stats } from 'node:fs';
+import { constants, rmSync } from 'node:fs';
+import type { FileHandle } from 'node:fs/promises';
+import { access, open, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { startsWithBytes } from './bytes';
 import type { Disposable } from './disposable';
 import { EtcdscopeError, isEtcdscopeError, throwUnless } from './errors';
-
-// Keeps a command from replacing a file that it has opened. Its arguments do not name all of them: a database has a
-// `-wal` file beside it.
-
-/** For each existing output of the running command, whether it has been opened. */
-const outputs = new AsyncLocalStorage<Map<string, boolean>>();
-
-const identify = ({ dev, ino }: Stats) => `${dev} ${ino}`;
-
-/** Runs a command that can call {@link declareOutput}. */
-export function withProtectedOutputs<Result>(command: () => Result): Result {
-  return outputs.run(new Map(), command);
-}
-
-export function declareOutput(file: Stats): void {
-  outputs.getStore()?.set(identify(file), false);
-}
-
-function recordOpened(file: Stats): void {
-  const declared = outputs.getStore();
-  if (declared?.has(identify(file))) {
-    declared.set(identify(file), true);
-  }
-}
-
-export function isOpenedOutput(file: Stats): boolean {
-  return outputs.getStore()?.get(identify(file)) === true;
-}
-
-// The only module that opens files (a test verifies this). Opening a named pipe blocks until a process opens its other
-// end, and it blocks one of the four threads that do all file access of a process (libuv's thread pool). Four pipes in
-// place of snapshots prevented every extension in the window from reading files.
+import { recordOpened } from './protectedOutputs';
 
 export interface OpenFile {
   readonly handle: FileHandle;
@@ -184,109 +158,4 @@ export function removeAtExit(paths: readonly string[]): Disposable {
   };
   process.once('exit', remove);
   return { dispose: () => void process.off('exit', remove) };
-}
-
-// Reads the text files that users choose. Windows PowerShell writes UTF-16 with `>`, and UTF-8 with a byte order mark
-// with `-Encoding utf8` (about_Character_Encoding). Not for values of keys, which are stored byte for byte.
-
-const utf8Mark = Uint8Array.of(0xef, 0xbb, 0xbf);
-
-/**
- * Returns the content of a text file as {@link toUtf8} does.
- * @throws EtcdscopeError as {@link readRegularFile}.
- */
-export async function readTextFile(path: string, maxBytes: number): Promise<Buffer> {
-  return toUtf8(await readRegularFile(path, maxBytes));
-}
-
-/** Returns the kind of UTF-16 that the byte order mark of a text names; undefined if it has no such mark. */
-export function findUtf16([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
-  if (first === 0xff && second === 0xfe) {
-    return 'utf-16le';
-  }
-  return first === 0xfe && second === 0xff ? 'utf-16be' : undefined;
-}
-
-/**
- * Returns a text as UTF-8 without a byte order mark. Bytes without a mark are returned unchanged, and so is malformed
- * UTF-16: the parser of the caller then refuses it.
- */
-export function toUtf8(bytes: Buffer): Buffer {
-  const encoding = findUtf16(bytes);
-  if (encoding === undefined) {
-    return startsWithBytes(bytes, utf8Mark) ? bytes.subarray(utf8Mark.length) : bytes;
-  }
-  try {
-    return Buffer.from(new TextDecoder(encoding, { fatal: true }).decode(bytes));
-  } catch {
-    return bytes;
-  }
-}
-
-/**
- * Like {@link toUtf8}, for a stream. Malformed characters are replaced, because a log can end in the middle of one.
- * @param start The first three bytes of `content`, or more.
- */
-export async function* streamAsUtf8(
-  start: Uint8Array,
-  content: AsyncIterable<Uint8Array>,
-): AsyncGenerator<Uint8Array, void> {
-  const encoding = startsWithBytes(start, utf8Mark) ? 'utf-8' : findUtf16(start);
-  if (encoding === undefined) {
-    yield* content;
-    return;
-  }
-  const decoder = new TextDecoder(encoding);
-  for await (const chunk of content) {
-    yield Buffer.from(decoder.decode(chunk, { stream: true }));
-  }
-}
-
-const lineFeed = 0x0a;
-const carriageReturn = 0x0d;
-
-/**
- * Returns the length of the line ending at an offset, 0 if there is none. As in VS Code, it is a line feed, a carriage
- * return, or both.
- */
-export function lineEndAt(text: string, offset: number): number {
-  const code = text.charCodeAt(offset);
-  if (code === carriageReturn) {
-    return text.charCodeAt(offset + 1) === lineFeed ? 2 : 1;
-  }
-  return code === lineFeed ? 1 : 0;
-}
-
-/**
- * Yields the lines that are not empty, with their zero-based number and without their line ending. Empty lines take
- * almost no time: a text can have a million.
- */
-export function* filledLines(text: string): Generator<{ readonly line: number; readonly content: string }> {
-  let line = 0;
-  let start = 0;
-  for (let offset = 0; offset <= text.length; offset++) {
-    const length = lineEndAt(text, offset);
-    if (length === 0 && offset < text.length) {
-      continue;
-    }
-    if (offset > start) {
-      yield { line, content: text.slice(start, offset) };
-    }
-    offset += Math.max(0, length - 1);
-    start = offset + 1;
-    line++;
-  }
-}
-
-/** Returns the offsets at which lines begin. Does not use a regular expression, which takes ten times as long. */
-export function startsOfLines(text: string): number[] {
-  const starts = [0];
-  for (let offset = 0; offset < text.length; offset++) {
-    const length = lineEndAt(text, offset);
-    if (length > 0) {
-      offset += length - 1;
-      starts.push(offset + 1);
-    }
-  }
-  return starts;
 }

@@ -1,17 +1,20 @@
-/** Finds why etcd does not work, and how its members are set up. */
-
-import { isIP } from 'node:net';
-import { groupBy, presentItems } from '../base/collections';
+/**
+ * Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a
+ * table in `logs`.
+ */
+import { groupBy } from '../base/collections';
 import type { MemberState } from '../health/memberState';
-import { nearestName } from '../kubernetes/editError';
 import { hideCredentials } from '../kubernetes/hideCredentials';
-import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
-import { blanks, type ClientFiles, hostOf, type NodeProfile, type NodeSetup } from '../nodes/nodeProfile';
-import { type Cluster, clusterOf } from './clusterPicture';
+import type { NodeProfile } from '../nodes/nodeProfile';
+import type { Cluster } from './diagnosedCluster';
+import type { DiagnosticFile } from './diagnosticFile';
 import type { Evidence } from './evidence';
-import { certain, type Finding, type RemarkId, type Rule, type SymptomId } from './finding';
+import type { Finding, RemarkId, Rule, SymptomId } from './finding';
+import { certain } from './finding';
+import { clusterOf } from './internal/assembleCluster';
 import { decideStates } from './internal/decideStates';
-import { readDiagnostics, type UnreadFile } from './internal/readDiagnostics';
+import type { UnreadFile } from './internal/readDiagnostics';
+import { readDiagnostics } from './internal/readDiagnostics';
 import {
   answeredSpaceAlarm,
   answersForOtherCluster,
@@ -50,12 +53,8 @@ import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './
 import { differentAuthority, differentData, resetNode, unlistedNode } from './internal/rules/stateRules';
 import { apiServerMismatch, podMismatch, processState } from './internal/rules/staticPodRules';
 import { listUnquotedErrors } from './internal/unquotedErrors';
-import { flagOf, type Member, peerUrlOf } from './knownMember';
-import type { DiagnosticFile } from './liveAnswer';
+import type { Member } from './knownMember';
 import { signalsOf } from './memberRun';
-
-// Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a
-// table in `logs`.
 
 export interface Diagnosis {
   readonly cluster: Cluster;
@@ -246,138 +245,4 @@ function quoteLine(line: Evidence): Evidence {
 /** Returns the machines that were probed, in the order of the user, also those without a member. */
 export function listProfiles({ cluster }: Diagnosis): readonly NodeProfile[] {
   return cluster.files.flatMap(({ node, emptyNode }) => node ?? emptyNode ?? []);
-}
-
-// How a member is probably run, for steps that are printed. Logs contribute to it, so it must never be carried out.
-
-/** Returns what is known of a member, or else of the first other one. */
-function findAmong<T>(
-  cluster: Cluster,
-  member: Member | undefined,
-  read: (member: Member) => T | undefined,
-): T | undefined {
-  return presentItems([member, ...cluster.members])
-    .map(read)
-    .find(value => value !== undefined);
-}
-
-export function inferFlag(cluster: Cluster, member: Member | undefined, name: string): string | undefined {
-  return findAmong(cluster, member, each => flagOf(each, name));
-}
-
-/** @param member Undefined for any member. */
-export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSetup {
-  const system = chooseSystem(cluster, member);
-  const { isPlainEtcd, startedBy } = distributionOf({ system });
-  const { node } = member ?? {};
-  const directory = node?.flags.has('data-dir') ? node.dataDirectory : inferFlag(cluster, member, 'data-dir');
-  const endpoint = member
-    ? inferEndpoint(cluster, member)
-    : inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0];
-  return assumeSetup(system, {
-    host: member && inferHost(cluster, member),
-    name: member?.isNamed ? member.name : undefined,
-    peerUrl: member && peerUrlOf(member),
-    dataDirectory: directory?.startsWith('/') ? directory.replace(/(?<=.)\/+$/, '') : undefined,
-    endpoint: node?.flags.size ? node.endpoint : endpoint,
-    client: isPlainEtcd ? inferClient(cluster, member, endpoint) : undefined,
-    unit: startedBy === 'unit' ? (findAmong(cluster, member, inferUnit) ?? blanks.unit) : undefined,
-  });
-}
-
-/** Returns the client URL of a member. If it is unknown, it probably has the scheme and the port of the others. */
-export function inferEndpoint(cluster: Cluster, member: Member): string | undefined {
-  const host = hostOf(peerUrlOf(member));
-  const pattern =
-    inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0] ??
-    assumeSetup(chooseSystem(cluster, member)).endpoint;
-  const similar = host && pattern.replace(/\/\/.*(?=:\d+$)/, () => `//${host.includes(':') ? `[${host}]` : host}`);
-  return flagOf(member, 'advertise-client-urls')?.split(',')[0] || member.listed?.clientUrl || similar || undefined;
-}
-
-/**
- * A log alone is named after its file, its container or etcd's default. Several logs must be told apart by whatever
- * names they have.
- */
-function inferHost({ members }: Cluster, member: Member): string {
-  const { name, node, isNamed, runs } = member;
-  const isLogged = runs.some(({ origin, program }) => origin === name && (program !== 'container' || isIP(name)));
-  const isOneOfSeveral = members.some(other => other !== member && other.runs.length + other.files.length > 0);
-  const isHost =
-    node || isLogged || (isNamed && !/^(?:default|etcd)$/.test(name)) || name === hostOf(peerUrlOf(member));
-  return isHost || isOneOfSeveral ? name : '';
-}
-
-function chooseSystem(cluster: Cluster, member: Member | undefined): NodeSetup['system'] {
-  // A bundle has the files of any program. Those with a log of etcd say more.
-  const withLogs = cluster.files.filter(({ runs }) => runs.length > 0);
-  const shown = (withLogs.length > 0 ? withLogs : cluster.files).find(({ signs }) => signs?.system)?.signs?.system;
-  return findAmong(cluster, member, inferSystem) ?? shown ?? 'other';
-}
-
-function inferSystem(member: Member): NodeSetup['system'] | undefined {
-  const programs = member.runs.map(({ program }) => program);
-  return (
-    (member.node && identifySystem(member.node)) ??
-    recognizeSystem({
-      dataDirectory: flagOf(member, 'data-dir') ?? '',
-      certificateFile: flagOf(member, 'cert-file') ?? '',
-      programs,
-      hasUnit: programs.includes('etcd') || member.files.some(({ settings }) => settings?.kind === 'unit'),
-    })
-  );
-}
-
-/**
- * A node can have a second etcd, for Events. The driver checks that the unit has the peer URL and the data directory of
- * the member.
- */
-function inferUnit({ node, runs, files }: Member): string | undefined {
-  if (node?.launcher?.kind === 'unit') {
-    return node.launcher.service;
-  }
-  const texts = [
-    ...runs.toReversed().flatMap(run => signalsOf(run, 'exited', 'killed').map(({ last }) => last.text)),
-    ...files.flatMap(({ name, settings }) => (settings?.kind === 'unit' ? name : [])),
-  ];
-  return texts.map(text => /(?:^|[ /])(\w[\w@.-]{0,100})\.service(?::|$)/.exec(text)?.[1]).find(Boolean);
-}
-
-function inferClient(cluster: Cluster, member: Member | undefined, endpoint = ''): ClientFiles {
-  const { node } = member ?? {};
-  // k0s writes the flags of etcd to no file, but has a client certificate in a known place.
-  if (node?.flags.size === 0 && node.client.certificateFile && endpoint.startsWith('https')) {
-    return node.client;
-  }
-  const flag = (name: string) => inferFlag(cluster, member, name);
-  // A peer certificate always permits calling, which a server certificate need not.
-  const side = flag('peer-trusted-ca-file') === flag('trusted-ca-file') ? 'peer-' : '';
-  return endpoint.startsWith('https')
-    ? { caFile: flag('trusted-ca-file'), certificateFile: flag(`${side}cert-file`), keyFile: flag(`${side}key-file`) }
-    : {};
-}
-
-/** From `etcd --help` of 3.6.17, without experimental flags and those for discovery and tracing. */
-const knownFlags =
-  `advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention auto-tls
-  backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost
-  bootstrap-defrag-threshold-megabytes cert-file cipher-suites client-cert-allowed-hostname client-cert-auth
-  client-cert-file client-crl-file client-key-file compact-hash-check-time compaction-batch-limit
-  compaction-sleep-interval config-file corrupt-check-time cors data-dir downgrade-check-time election-timeout
-  enable-distributed-tracing enable-grpc-gateway enable-log-rotation enable-pprof feature-gates
-  force-new-cluster grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout heartbeat-interval
-  host-whitelist initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token
-  initial-election-tick-advance key-file listen-client-http-urls listen-client-urls listen-metrics-urls
-  listen-peer-urls log-format log-level log-outputs log-rotation-config-json logger max-concurrent-streams
-  max-learners max-request-bytes max-snapshots max-txn-ops max-wals memory-mlock metrics name peer-auto-tls
-  peer-cert-allowed-cn peer-cert-allowed-hostname peer-cert-file peer-client-cert-auth peer-client-cert-file
-  peer-client-key-file peer-crl-file peer-key-file peer-skip-client-san-verification peer-trusted-ca-file
-  pre-vote quota-backend-bytes raft-read-timeout raft-write-timeout self-signed-cert-validity
-  snapshot-catchup-entries snapshot-count socket-reuse-address socket-reuse-port strict-reconfig-check
-  tls-max-version tls-min-version trusted-ca-file unsafe-no-fsync v2-deprecation wal-dir warning-apply-duration
-  warning-unary-request-duration watch-progress-notify-interval`.split(/\s+/);
-
-/** Returns the flag that an unknown one is probably a misspelling of. */
-export function suggestFlag(name: string | undefined): string | undefined {
-  return name === undefined || knownFlags.includes(name) ? undefined : nearestName(name, knownFlags);
 }

@@ -1,15 +1,11 @@
-/** What a diagnosis finds, and the limits of its rules. */
+/** What a diagnosis finds: causes, symptoms and remarks. */
 
-import { groupBy } from '../base/collections';
-import type { Advisory } from '../health/checkFindings';
-import { refusedFlags } from '../operations/checkEtcdUpgrade';
-import type { Cluster } from './clusterPicture';
+import type { Advisory } from '../health/advisories';
+import type { Cluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
 import type { Fault, Reason } from './internal/logs/reasons';
-import type { ReadFile } from './internal/readDiagnostics';
-import { factOnNode, type Member } from './knownMember';
-import type { DataDirectory } from './memberFiles';
-import type { Cost, Period, Run } from './memberRun';
+import type { Member } from './knownMember';
+import type { Period } from './memberRun';
 import type { ProgramMessageId } from './programMessages';
 
 /** What is wrong first, as opposed to what follows from it. */
@@ -195,83 +191,4 @@ const obstacles =
 export function hasObstacle(causes: readonly Finding[], member: Member, exception?: RegExp): boolean {
   const isObstacle = (id: CauseId) => obstacles.test(id) || (id === 'address-changed' && !member.answer);
   return causes.some(({ id, members }) => members.includes(member) && isObstacle(id) && !exception?.test(id));
-}
-
-export const defaultQuota = 2 * 1024 ** 3;
-
-/** Returns what took longest in the logs, by the range of keys or by the address of the client. */
-export function costsOf(
-  { members }: Pick<Cluster, 'members'>,
-  costs: (run: Run) => ReadonlyMap<string, Cost>,
-): readonly (Cost & { readonly name: string })[] {
-  const sums = new Map<string, Cost>();
-  for (const [name, cost] of members.flatMap(({ runs }) => runs).flatMap(run => [...costs(run)])) {
-    const { count = 0, total = 0, maxBytes = 0, maxKeys = 0 } = sums.get(name) ?? {};
-    const max = { maxBytes: Math.max(maxBytes, cost.maxBytes), maxKeys: Math.max(maxKeys, cost.maxKeys) };
-    sums.set(name, { ...cost, ...max, count: count + cost.count, total: total + cost.total });
-  }
-  return [...sums].map(([name, cost]) => ({ name, ...cost })).sort((a, b) => b.total - a.total);
-}
-
-/** What `etcdutl snapshot restore` and etcd take without `--initial-advertise-peer-urls`. */
-export const defaultPeerUrl = 'http://localhost:2380';
-
-/** Returns the release that a member runs, such as `3.6.2`: by its answer, its last start, or its image. */
-export function findVersion({ answer, runs, files }: Member): string | undefined {
-  const ofImage = files.find(({ settings }) => settings?.version)?.settings?.version;
-  return answer?.version ?? (runs.at(-1)?.version || ofImage);
-}
-
-/** Returns the databases on the node of a member that are not in its data directory. */
-export function findUnusedDatabases(member: Member): readonly Evidence[] {
-  const { node } = member;
-  return (node?.flags.has('data-dir') ? node.databases : [])
-    .filter(({ path }) => path !== `${node?.dataDirectory}/member/snap/db`)
-    .map(({ path, bytes }) => factOnNode(member, path, `${bytes} bytes, not used by etcd`));
-}
-
-/** Returns the flags of a member that its release does not know. etcd itself names only the first. */
-export function refusedFlagsOf({ files, runs }: Member, named?: string) {
-  const flags = files.flatMap(({ settings }) => settings?.settings ?? []).filter(({ form }) => form === 'flag');
-  const text = [...flags.map(({ name, value }) => `--${name}=${value}`), named ? `--${named}` : ''].join('\n');
-  const removedIn = (minor: number) => refusedFlags(text, { from: '', to: `3.${minor}`, isDowngrade: false });
-  const version = files.find(({ settings }) => settings?.version)?.settings?.version ?? runs.at(-1)?.version;
-  // The flag that etcd names shows its release.
-  const minor = Math.max(
-    Number(version?.split('.')[1] ?? 0),
-    [5, 6, 7].find(each => removedIn(each).some(({ name }) => name === named)) ?? 0,
-  );
-  return [5, 6, 7]
-    .filter(each => each <= minor)
-    .flatMap(removedIn)
-    .map(flag => ({ ...flag, setting: flags.find(({ name }) => name === flag.name) }));
-}
-
-/**
- * Returns a file whose database says that the member of a data directory was removed. A member that was stopped before
- * does not know.
- */
-export function witnessOfRemoval(files: readonly ReadFile[], { log }: DataDirectory): ReadFile | undefined {
-  return files.find(
-    ({ directory }) =>
-      typeof directory?.database === 'object' && log && directory.database.removedMembers.includes(log.memberId),
-  );
-}
-
-/**
- * Returns the nodes with the CA of the cluster, and those with a different one; undefined if they agree, or if neither
- * side is larger.
- */
-export function compareAuthorities(members: readonly Member[]) {
-  const found = members.flatMap(member => {
-    const authority = member.node?.certificates.find(({ role }) => role === 'ca');
-    return authority ? [{ member, ...authority }] : [];
-  });
-  const weigh = (group: typeof found) => group.length + group.filter(({ member }) => member.answer?.hasLeader).length;
-  const groups = [...groupBy(found, ({ certificate }) => certificate.fingerprint256).values()];
-  const [usual, ...others] = groups.sort((a, b) => weigh(b) - weigh(a));
-  if (!usual?.[0] || !others[0] || weigh(usual) === weigh(others[0])) {
-    return undefined;
-  }
-  return { source: usual[0], usual, odd: others.flat() };
 }

@@ -1,22 +1,18 @@
-/** What a running member answers, what its port shows, and the files that come with that. */
-
-import type { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
-import { connect as connectTcp, type Socket } from 'node:net';
+/** What a member says about itself now, which is the strongest evidence. */
 import { bytesFromText } from '../base/bytes';
 import { presentItems } from '../base/collections';
-import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
-import { type CallOptions, prefixRange } from '../base/keyValue';
-import { connectUnverified } from '../etcd/connectTls';
-import type { EtcdReader } from '../etcd/etcdStore';
-import { type HashFacts, settleAsFact } from '../health/healthFacts';
-import { statusAlarms } from '../health/memberState';
+import type { EtcdscopeError } from '../base/errors';
+import { throwIfUnexpected } from '../base/errors';
+import { prefixRange } from '../base/keyRange';
+import type { CallOptions } from '../base/keyValue';
+import type { EtcdReader } from '../etcd/etcdReader';
+import type { HashFacts } from '../health/healthFacts';
+import { settleAsFact } from '../health/healthFacts';
+import { statusAlarms } from '../health/statusAlarms';
 import { withoutUsers } from '../kubernetes/hideCredentials';
-import type { NodeProfile } from '../nodes/nodeProfile';
-import { type Evidence, factIn } from './evidence';
+import type { Evidence } from './evidence';
+import { factIn } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
-
-// What a member says about itself now, which is the strongest evidence.
 
 export interface LiveAnswer {
   /** In hexadecimal, as in the logs. */
@@ -148,91 +144,3 @@ export function chooseMainAnswer(answers: readonly LiveAnswer[]): LiveAnswer | u
     .filter(({ members }) => members.length > 0)
     .sort((a, b) => ranks.map(rank => Number(rank(b)) - Number(rank(a))).find(Boolean) ?? 0)[0];
 }
-
-// Asks a port what it says without credentials. A member without a quorum answers on its peer port, but not on its
-// client port.
-
-export interface PortAnswer {
-  readonly url: string;
-  readonly side: 'client' | 'peer';
-  /** `silent`: it accepts a connection, but says nothing. `noAnswer`: not even that. */
-  readonly state: 'answers' | 'silent' | 'refused' | 'noAnswer';
-  /** It is not verified, so anybody on the network path can have sent it. */
-  readonly certificate?: X509Certificate | undefined;
-  readonly version?: string | undefined;
-}
-
-const timeoutMilliseconds = 3000;
-const maxAnswer = 4096;
-
-/**
- * Sends nothing but a request for `/version`.
- * @param url With `http` or `https`, and a port.
- * @throws EtcdscopeError `cancelled`.
- */
-export async function probePort(url: string, side: PortAnswer['side'], cancel?: AbortSignal): Promise<PortAnswer> {
-  const { hostname, port, protocol } = new URL(url);
-  const host = hostname.replace(/^\[|\]$/g, '');
-  // Inside `AbortSignal.any`, a signal of `AbortSignal.timeout` can be collected as garbage before it fires.
-  const limit = new AbortController();
-  const timer = setTimeout(() => limit.abort(), timeoutMilliseconds);
-  const signal = AbortSignal.any(presentItems([limit.signal, cancel]));
-  const isSecure = protocol === 'https:';
-  const target = { url, isSecure, host, port: Number(port) || (isSecure ? 443 : 80) };
-  const tcp = connectTcp({ host, port: target.port }).on('error', () => undefined);
-  let socket: Socket = tcp;
-  let state: PortAnswer['state'] = 'noAnswer';
-  let certificate: X509Certificate | undefined;
-  let text = '';
-  try {
-    await once(tcp, 'connect', { signal });
-    state = 'silent';
-    if (isSecure) {
-      const tls = connectUnverified({ target, tls: {}, socket: tcp });
-      socket = tls.on('error', () => undefined);
-      await once(tls, 'secureConnect', { signal });
-      state = 'answers';
-      certificate = tls.getPeerX509Certificate();
-    }
-    socket.on('data', (chunk: Buffer) => {
-      text += chunk.toString('latin1', 0, maxAnswer);
-      state = 'answers';
-      return text.length > maxAnswer && socket.destroy();
-    });
-    socket.write(`GET /version HTTP/1.0\r\nHost: ${hostname}\r\n\r\n`);
-    await once(socket, 'close', { signal });
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ECONNREFUSED') {
-      state = 'refused';
-    } else if (state === 'silent' && code !== 'ABORT_ERR') {
-      state = 'answers';
-    }
-  } finally {
-    clearTimeout(timer);
-    socket.destroy();
-    tcp.destroy();
-  }
-  throwIfAborted(cancel);
-  return { url, side, state, certificate, version: /"etcdserver":"([\w.-]{1,30})"/.exec(text)?.[1] };
-}
-
-/** Why something was not read. `unknown`: it was read, but has nothing of etcd. */
-export type UnreadReason = 'unknown' | 'binary' | 'link' | 'privateKey' | 'unreadable' | 'tooMany' | 'snapshot';
-
-/** `name` is the path as the user knows it, with `/` between its segments. Its folders say whose file it is. */
-export type DiagnosticFile = { readonly name: string } & (
-  | { readonly kind: 'text'; readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }
-  /** `path` is the folder `member` on this machine. */
-  | { readonly kind: 'dataDirectory'; readonly path: string }
-  | { readonly kind: 'port'; readonly answer: PortAnswer }
-  /** The names of all files of the node begin with its `name`, which ends with a slash. */
-  | { readonly kind: 'node'; readonly profile: NodeProfile }
-  /** A machine without a trace of a member. */
-  | { readonly kind: 'emptyNode'; readonly profile: NodeProfile }
-  | { readonly kind: 'inquiry'; readonly inquiry: Inquiry }
-  /** A machine from which ssh got no packet. */
-  | { readonly kind: 'silentHost'; readonly message: string }
-  /** `error` is an `EtcdscopeError` that says more. */
-  | { readonly kind: 'unread'; readonly reason: UnreadReason; readonly error?: unknown }
-);

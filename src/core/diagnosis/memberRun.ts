@@ -1,6 +1,7 @@
 /** What the log of a member shows about one of its runs. */
 
-import { type CodeArea, type Evidence, isAfter, latestOf, second } from './evidence';
+import type { CodeArea } from './codeAreas';
+import { type Evidence, isAfter, latestOf, second } from './evidence';
 import type { MessageKind } from './internal/logs/knownMessages';
 import type { Fault, Reason } from './internal/logs/reasons';
 

@@ -4,19 +4,17 @@ import { bytesFromText, emptyBytes, startsWithBytes } from '../base/bytes';
 import { BoundedMap } from '../base/collections';
 import { isIncompleteAt, type KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
-import { walkValues } from '../keyspace/walkKeys';
+import { walkValues } from '../keyspace/walkValues';
 import { type Registries, registryPrefixes } from '../kubernetes/registryPath';
-import type { KmsDecrypt, KmsKeyId } from './atRestCiphers';
 import {
   type AuditedObject,
   type AuditFinding,
   type AuditReport,
   type AuditVerdict,
-  currentKeyIds,
-  type EncryptionPolicy,
   others,
   registryOf,
 } from './auditReport';
+import { currentKeyIds } from './currentKeyIds';
 import {
   allKeyNames,
   describeAnyKey,
@@ -24,6 +22,7 @@ import {
   groupResourceText,
   listEncryptedNames,
 } from './encryptionConfiguration';
+import type { EncryptionPolicy } from './encryptionPolicy';
 import { type Audited, findingsOf } from './internal/audit/auditFindings';
 import type { Verification } from './internal/audit/classTally';
 import { countEarlierPlaintext } from './internal/audit/earlierPlaintext';
@@ -32,6 +31,7 @@ import { PluginSample } from './internal/audit/pluginSample';
 import { policyResult } from './internal/audit/policy';
 import { ResourceTally, type TallySettings } from './internal/audit/resourceTally';
 import { findAbsentNames, findUnmatchedNames } from './internal/audit/unmatchedNames';
+import type { KmsDecrypt, KmsKeyId } from './kmsDecrypt';
 
 export interface AuditProgress {
   /** Objects audited so far. */

@@ -1,67 +1,23 @@
 /** Follows which keys the API servers write with, during a key rollout. */
 
-import { bytesFromText, latin1FromBytes, startsWithBytes } from '../base/bytes';
-import { getOrCreate, presentItems } from '../base/collections';
-import { pause } from '../base/concurrency';
+import { bytesFromText, latin1FromBytes } from '../base/bytes';
+import { getOrCreate } from '../base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
-import { type KeyValue, prefixRange } from '../base/keyValue';
+import { prefixRange } from '../base/keyRange';
+import type { KeyValue } from '../base/keyValue';
+import { pause } from '../base/timers';
 import type { WatchEvent, WatchOptions, WatchUpdate } from '../etcd/watchKeys';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { walkValues } from '../keyspace/walkKeys';
+import { walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest, isReadableAtRest } from '../kubernetes/atRestLabel';
-import type { Registries } from '../kubernetes/registryPath';
-import { type Candidate, candidatesFor, keysOfResource, provenPlaintext, type ResourceKeys } from './atRestCiphers';
-import { type AtRestProvider, findResources, others } from './auditReport';
-import { configurationText, withFirstKey } from './configurationText';
-import {
-  allKeyNames,
-  type ConfigurationEntry,
-  describeAnyKey,
-  type EncryptionConfiguration,
-  type EncryptionProvider,
-  groupResourceFrom,
-  groupResourceText,
-  hasKey,
-  isLocalProvider,
-  providersOf,
-  type ResourceKey,
-} from './encryptionConfiguration';
+import type { AtRestProvider } from './auditReport';
+import { others } from './auditReport';
+import { provenPlaintext } from './decryptAtRest';
+import type { EncryptionConfiguration, ResourceKey } from './encryptionConfiguration';
+import { allKeyNames, describeAnyKey, groupResourceText } from './encryptionConfiguration';
+import type { Candidate, ResourceKeys } from './keyCandidates';
+import { candidatesFor, keysOfResource } from './keyCandidates';
 import { readEnvelope } from './parseAtRest';
-
-/**
- * Returns the prefixes of all resources that a configuration names, also of those that have no objects yet. No prefix
- * begins with another one.
- * @param candidates The prefixes below which there can be API servers. Those that have objects are returned.
- * @throws Any error of the reader.
- */
-export async function configuredPrefixes(
-  reader: KeyspaceReader,
-  configuration: EncryptionConfiguration,
-  candidates: Registries,
-): Promise<{ readonly prefixes: readonly Uint8Array[]; readonly registries: Registries }> {
-  const { resources, registries: used, isComplete } = await findResources(reader, candidates);
-  const found = used.found.length > 0 ? used.found : candidates.found.slice(0, 1);
-  const registries = { ...candidates, found };
-  const names = configuration.entries.flatMap(entry => entry.resources.map(groupResourceFrom));
-  if (!isComplete || names.some(({ resource }) => resource === '*')) {
-    return { prefixes: found.map(registry => bytesFromText(`${registry}/`)), registries };
-  }
-  // Keys contain the groups of custom resources, but not those of Kubernetes itself.
-  const directories = names.flatMap(({ resource, group }) =>
-    presentItems([resource, group !== '' && `${group}/${resource}`]),
-  );
-  const prefixes = [
-    ...resources
-      .filter(({ name }) => providersOf(configuration, groupResourceFrom(name)) !== undefined)
-      .map(({ prefix }) => prefix),
-    ...found.flatMap(registry => directories.map(directory => bytesFromText(`${registry}/${directory}/`))),
-  ];
-  const isInside = (prefix: Uint8Array, index: number) =>
-    prefixes.some(
-      (other, at) => at !== index && startsWithBytes(prefix, other) && (prefix.length > other.length || at < index),
-    );
-  return { prefixes: prefixes.filter((prefix, index) => !isInside(prefix, index)), registries };
-}
 
 /** How many objects of a resource are stored with one provider and key. */
 export interface KeyUse {
@@ -506,71 +462,4 @@ class Following {
 
 function isFirstWrite({ type, version }: WatchEvent): boolean {
   return type === 'put' && version === 1n;
-}
-
-/**
- * What a file means for a new key (kubernetes.io, "Encrypting Confidential Data at Rest": rotate a decryption key).
- * `read`: API servers can decrypt with it, but do not use it yet. `write`: they encrypt with it. `only`: they have no
- * other key, and cannot read plaintext.
- */
-export type RolloutStage = 'read' | 'write' | 'only';
-
-/**
- * Returns the names that a key has in the entries of a file. A plugin has a name of its own in each entry, because an
- * API server refuses two with the same name, but everywhere the same socket.
- */
-export function namesOfKey({ entries }: EncryptionConfiguration, keyName: string): readonly string[] {
-  const plugins = entries.flatMap(({ providers }) => providers.filter(provider => provider.kind === 'kms'));
-  const named = plugins.find(({ name }) => name === keyName);
-  const same = plugins.filter(({ endpoint }) => endpoint === named?.endpoint).map(({ name }) => name);
-  return [...new Set([keyName, ...same])];
-}
-
-/**
- * Returns the stage that a file is for: the earliest of the entries that have the key.
- * @returns undefined if no entry has it.
- */
-export function rolloutStage(configuration: EncryptionConfiguration, keyName: string): RolloutStage | undefined {
-  const names = namesOfKey(configuration, keyName);
-  const stages = configuration.entries.flatMap(entry => stageOfEntry(entry, names) ?? []);
-  return (['read', 'write', 'only'] as const).find(stage => stages.includes(stage));
-}
-
-/**
- * Returns the file for the stage after `read` or `write`, including its secrets. The file for `only` makes all objects
- * unreadable that are not encrypted with the key. Entries without the key are not changed, but no longer apply to
- * resources that also have the key.
- */
-export function nextRolloutFile(configuration: EncryptionConfiguration, keyName: string): string {
-  const names = namesOfKey(configuration, keyName);
-  if (rolloutStage(configuration, keyName) === 'read') {
-    return configurationText(names.reduce((changed, name) => withFirstKey(changed, { keyName: name }), configuration));
-  }
-  const isRotated = (entry: ConfigurationEntry) => stageOfEntry(entry, names) !== undefined;
-  const rotated = new Set(configuration.entries.filter(isRotated).flatMap(({ resources }) => resources));
-  // An API server joins the providers of all entries that name a resource.
-  const entries = configuration.entries.flatMap((entry): readonly ConfigurationEntry[] => {
-    if (isRotated(entry)) {
-      return [{ ...entry, providers: entry.providers.slice(0, 1).map(firstKey) }];
-    }
-    const resources = entry.resources.filter(resource => !rotated.has(resource));
-    return resources.length === 0 ? [] : [{ ...entry, resources }];
-  });
-  return configurationText({ entries });
-}
-
-function stageOfEntry({ providers }: ConfigurationEntry, names: readonly string[]): RolloutStage | undefined {
-  const hasNew = (provider: EncryptionProvider) => names.some(name => hasKey(provider, name));
-  const [first, ...others] = providers;
-  if (!first || !providers.some(hasNew)) {
-    return undefined;
-  }
-  if (!hasNew(firstKey(first))) {
-    return 'read';
-  }
-  return others.length > 0 || (isLocalProvider(first) && first.keys.length > 1) ? 'write' : 'only';
-}
-
-function firstKey(provider: EncryptionProvider): EncryptionProvider {
-  return isLocalProvider(provider) ? { ...provider, keys: provider.keys.slice(0, 1) } : provider;
 }

@@ -13,12 +13,10 @@ import {
   type EnvelopePart,
   type EnvelopePartName,
   type EnvelopeProblem,
-  findLocalProvider,
   infoLength,
-  type LocalProviderFacts,
-  localProviders,
 } from './atRestEnvelope';
 import { dekSourceTypes, readEncryptedObject } from './internal/envelope/encryptedObject';
+import { findLocalProvider, type LocalProviderFacts, localProviders } from './localProviders';
 
 export interface ParseAtRestOptions {
   /** The key names of the current configuration. They prove where a name with colons ends. */

@@ -4,9 +4,9 @@ import { constants, type X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { EtcdscopeError } from '../base/errors';
-import { addressOf, type Target } from './endpoint';
 import { findDistrust, maxSentCertificates } from './internal/tls/verifyServer';
 import type { TlsMaterial } from './internal/tlsMaterial';
+import { addressOf, type Target } from './transport';
 
 export interface TlsConnection {
   readonly target: Target;

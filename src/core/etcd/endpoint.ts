@@ -1,9 +1,8 @@
-/** The addresses of members. */
+/** Parses the endpoints of a connection. */
 
-import { presentItems } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
-import { nameRoute, socketPathOf } from '../base/locations';
-import { isLoopback, isUnspecified } from '../base/thisMachine';
+import { socketPathOf } from '../base/localAddresses';
+import { nameRoute } from '../base/routeName';
 
 /** The client URL of a member. */
 export interface Endpoint {
@@ -96,117 +95,4 @@ function parseEndpoint(text: string, hasTls: boolean): Endpoint {
 
 function invalid(reason: string, endpoint?: string): EtcdscopeError {
   return new EtcdscopeError('configuration.invalid', { field: 'endpoints', reason, endpoint });
-}
-
-// The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of
-// each endpoint.
-
-/** A Unix socket, or a port of this machine. */
-export type LocalAddress = { readonly path: string } | { readonly host: string; readonly port: number };
-
-/** An endpoint and where to dial it. Its host remains the name that the certificate must contain. */
-export interface Target extends Endpoint {
-  /** Absent to dial the endpoint itself. */
-  readonly address?: LocalAddress;
-}
-
-/** A local address for one attempt to connect. Only a response from etcd proves that the tunnel behind it works. */
-export interface Route {
-  readonly address: LocalAddress;
-  answered(): void;
-  /** Reports a failed attempt. Returns the error for the caller, because the tunnel can know a more precise reason. */
-  failed(error: EtcdscopeError): EtcdscopeError;
-}
-
-/** A tunnel. If a connection has one, neither its endpoints nor advertised addresses are dialed directly. */
-export interface Transport {
-  /** True if each route ends on the machine of its member, as a port forward does. Otherwise, they end on a host. */
-  readonly isPerMember?: boolean;
-  /** Set if there are several hosts. Each endpoint of the connection is then dialed from each of them. */
-  readonly hosts?: readonly string[];
-  /**
-   * Returns a local address that leads to an endpoint. The call has its own deadline.
-   * @throws {EtcdscopeError} `connection.…`
-   */
-  routeTo(endpoint: Endpoint): Promise<Route>;
-  close(): void;
-}
-
-/** Returns the options of `net.connect`. */
-export function addressOf({ address, host, port, socketPath }: Target): LocalAddress {
-  return address ?? (socketPath ? { path: socketPath } : { host, port });
-}
-
-/** Returns the options of an HTTP request. */
-export function requestAddressOf(target: Target) {
-  const address = addressOf(target);
-  return 'path' in address ? { socketPath: address.path } : address;
-}
-
-/** The reason why an advertised address of a member is not used. */
-export type UnusableAddress =
-  | 'unspecifiedAddress'
-  | 'loopbackAddress'
-  | 'plaintextAddress'
-  | 'malformedAddress'
-  | 'unverifiedAddress'
-  | 'tooManyAddresses';
-
-/** A DNS name has at most 253 characters. */
-const maxCharacters = 300;
-
-/**
- * Checks whether a client URL from the member list can be used from this machine. The list comes from the cluster and
- * is not trusted: a loopback address is used only if the connection itself uses one, and an unencrypted one only if the
- * connection does not use TLS.
- *
- * @param own The endpoints of the connection.
- */
-export function advertisedAddress(url: string, own: readonly Endpoint[]): Endpoint | UnusableAddress {
-  let endpoint: Endpoint | undefined;
-  try {
-    [endpoint] = url.length > maxCharacters ? [] : parseEndpoints([url], false);
-  } catch {
-    // The list can contain any string. The exact problem does not matter.
-    return 'malformedAddress';
-  }
-  // A cluster must not make us dial a socket of this machine.
-  if (!endpoint || endpoint.socketPath) {
-    return 'malformedAddress';
-  }
-  if (isUnspecified(endpoint.host)) {
-    return 'unspecifiedAddress';
-  }
-  if (isLoopback(endpoint.host) && !own.some(({ host }) => isLoopback(host))) {
-    return 'loopbackAddress';
-  }
-  if (!endpoint.isSecure && own.some(({ isSecure }) => isSecure)) {
-    return 'plaintextAddress';
-  }
-  return endpoint;
-}
-
-/** kubeadm, k3s, RKE2 and Talos serve metrics without TLS on 2381 if clients use 2379, by default only on loopback. */
-const usualClientPort = 2379;
-const usualMetricsPort = 2381;
-/** Since Talos 1.14, with the client certificate (siderolabs/talos, CHANGELOG.md). */
-const talosHttpPort = 2383;
-
-/**
- * Returns the addresses at which a member probably serves its metrics. None is returned that would make a connection
- * with TLS read unencrypted answers from the network.
- */
-export function usualMetricsAddresses(
-  { host, port, socketPath, isSecure }: Endpoint,
-  own: readonly Endpoint[],
-  transport: Transport | undefined,
-): readonly Endpoint[] {
-  const isPermitted = isLoopback(host) || transport?.isPerMember || own.every(each => !each.isSecure);
-  const hosts = presentItems([isPermitted && host, transport && !transport.isPerMember && '127.0.0.1']);
-  const inUrl = (name: string) => (name.includes(':') ? `[${name}]` : name);
-  const urls = presentItems([
-    ...hosts.map(each => `http://${inUrl(each)}:${usualMetricsPort}`),
-    isSecure && `https://${inUrl(host)}:${talosHttpPort}`,
-  ]);
-  return port === usualClientPort && !socketPath ? urls.flatMap(url => parseEndpoints([url], false)) : [];
 }

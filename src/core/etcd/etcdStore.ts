@@ -1,49 +1,52 @@
-/** A live cluster, and the part of it that only reads. */
+/** A live cluster. */
 
 import { LRUCache } from 'lru-cache';
-import { Emitter } from '../base/disposable';
+import { Emitter } from '../base/emitter';
 import { EtcdscopeError } from '../base/errors';
-import {
-  type CallOptions,
-  type KeyRange,
-  type KeyValue,
-  prefixRange,
-  type RangeRequest,
-  type RangeResult,
-} from '../base/keyValue';
+import type { KeyRange } from '../base/keyRange';
+import { prefixRange } from '../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
+import type { Deletions, DeletionsOptions } from '../keyspace/deletedKeys';
 import { keyText } from '../keyspace/keyText';
-import type { Deletions, DeletionsOptions } from '../keyspace/liveHistory';
+import type { PastValues, PastValuesOptions } from '../keyspace/pastValues';
 import type { RevisionClock } from '../keyspace/revisionClock';
-import type { PastValues, PastValuesOptions, ReadWrites, Write, WriteSpan } from '../keyspace/writeHistory';
-import type { ClusterMember, GuardedWrite, HistoryMark, LostWrite, MemberStatus } from './clusterTypes';
+import type { ReadWrites, Write, WriteSpan } from '../keyspace/writeHistory';
+import type { HistoryMark } from './historyMark';
 import { AccessControl } from './internal/accessControl';
 import type { CallSettings, Cluster } from './internal/cluster';
-import { type ClusterHistory, isHistoryContinued } from './internal/clusterHistory';
+import type { ClusterHistory } from './internal/clusterHistory';
+import { isHistoryContinued } from './internal/clusterHistory';
 import { memberListMethod, statusMethod } from './internal/clusterMessages';
-import { type GuardedResult, GuardedWrites, latestOf } from './internal/guardedWrites';
+import type { GuardedResult } from './internal/guardedWrites';
+import { GuardedWrites, latestOf } from './internal/guardedWrites';
+import type {
+  Comparison,
+  PutRequest,
+  TransactionRequest,
+  TransactionResponse,
+  WireRangeRequest,
+} from './internal/keyValueMessages';
 import {
-  type Comparison,
   deleteRangeMethod,
-  type PutRequest,
   rangeMethod,
   rangeOf,
   rangeResult,
   readTransactionMethod,
   sharingRangeMethod,
-  type TransactionRequest,
-  type TransactionResponse,
   transactionMethod,
-  type WireRangeRequest,
 } from './internal/keyValueMessages';
 import { isLost, sendOnce } from './internal/lostResponse';
 import { Maintenance } from './internal/members/maintenance';
 import { maxOperations } from './internal/operationLimit';
 import { streamRange } from './internal/rangeStream';
-import { readUserPermissions, type UserPermissions } from './internal/userPermissions';
+import type { UserPermissions } from './internal/userPermissions';
+import { readUserPermissions } from './internal/userPermissions';
 import { Replays } from './internal/watch/replayLimiter';
 import { watchCluster } from './internal/watch/watchCluster';
 import { Leases } from './leases';
-import type { MemberAccess, MemberReader } from './memberAccess';
+import type { GuardedWrite, LostWrite } from './lostWrite';
+import type { MemberAccess } from './memberAccess';
+import type { ClusterMember, MemberStatus } from './memberStatus';
 import type { WatchOptions, WatchUpdate } from './watchKeys';
 import { writerKey } from './writerKey';
 
@@ -606,42 +609,4 @@ function checkKey(key: Uint8Array): void {
 /** If no lease is requested, an existing key keeps its lease. A new key has none, and etcd would refuse to keep it. */
 function putRequest(key: Uint8Array, value: Uint8Array, { lease }: PutOptions, isNew: boolean): PutRequest {
   return lease === undefined ? { key, value, ...(!isNew && { keepsLease: true }) } : { key, value, lease };
-}
-
-/** These are listed, and not those that write, so that a new method of the store is hidden until it is added here. */
-type ReadingMember =
-  | 'clock'
-  | 'continues'
-  | 'countPastValues'
-  | 'deletions'
-  | 'endpoints'
-  | 'etcdPrefixes'
-  | 'get'
-  | 'getWithoutQuorum'
-  | 'hasWritten'
-  | 'history'
-  | 'isAuthenticationDisabled'
-  | 'isBehindGrpcProxy'
-  | 'isKine'
-  | 'isReadOnly'
-  | 'mayBeStale'
-  | 'members'
-  | 'onDidLoseWrite'
-  | 'onWillReplay'
-  | 'permissions'
-  | 'permitStaleReads'
-  | 'range'
-  | 'ranges'
-  | 'readWrites'
-  | 'requireEtcd'
-  | 'status'
-  | 'stream'
-  | 'user'
-  | 'watch';
-
-/** A live cluster without the methods that change it: its keys, leases, users or members. Every `EtcdStore` is one. */
-export interface EtcdReader extends Pick<EtcdStore, ReadingMember | typeof writerKey> {
-  readonly leases: Pick<Leases, 'list' | 'read' | 'readAll'>;
-  readonly access: Pick<AccessControl, 'read'>;
-  readonly memberAccess: MemberReader;
 }

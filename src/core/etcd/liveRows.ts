@@ -7,13 +7,16 @@
  * becomes polling.
  */
 
-import { pause, yieldIfDue } from '../base/concurrency';
-import { type Disposable, Emitter } from '../base/disposable';
+import type { Disposable } from '../base/disposable';
+import { Emitter } from '../base/emitter';
 import { EtcdscopeError, isOutage, throwIfAborted } from '../base/errors';
+import { yieldIfDue } from '../base/eventLoop';
 import { type KeyValue, later, noValue } from '../base/keyValue';
-import type { KeyspaceReader, Span } from '../keyspace/keyspaceReader';
+import { pause } from '../base/timers';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
-import { walkSpans } from '../keyspace/walkKeys';
+import type { Span } from '../keyspace/spans';
+import { walkSpans } from '../keyspace/walkValues';
 import { followSpans } from './internal/live/followSpans';
 import { type ListedKeys, readKeys } from './internal/live/readKeys';
 import { endsConnection, type ValueBudget, type Watchable, type WatchEvent } from './watchKeys';

@@ -1,30 +1,17 @@
 /** Asks single members, instead of the cluster. */
 
+import { withSignal } from '../base/abortSignals';
 import { emptyBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
-import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../base/concurrency';
 import { EtcdscopeError, throwUnless } from '../base/errors';
-import { prefixRange } from '../base/keyValue';
-import { parseRoute } from '../base/locations';
+import { prefixRange } from '../base/keyRange';
+import { parseRoute } from '../base/routeName';
+import { type MemberCallOptions, pause, withinDeadline } from '../base/timers';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import {
-  type CertificateDetails,
-  type HttpAnswer,
-  type Intermediary,
-  type KeyspaceHash,
-  type MemberStatus,
-  type Members,
-  type PeerCertificate,
-  RoundTrips,
-} from './clusterTypes';
-import {
-  advertisedAddress,
-  type Endpoint,
-  endpointVia,
-  type Target,
-  type UnusableAddress,
-  usualMetricsAddresses,
-} from './endpoint';
+import { advertisedAddress, type UnusableAddress, usualMetricsAddresses } from './advertisedAddress';
+import type { CertificateDetails, PeerCertificate } from './certificates';
+import { type Endpoint, endpointVia } from './endpoint';
+import type { Intermediary } from './intermediary';
 import type { ReachOptions } from './internal/apiServer';
 import type { CallSettings, Cluster } from './internal/cluster';
 import { memberListMethod, statusMethod } from './internal/clusterMessages';
@@ -44,6 +31,9 @@ import {
 import { type SnapshotChunk, type SnapshotStreamOptions, streamSnapshot } from './internal/members/snapshotStream';
 import { reach } from './internal/reach';
 import type { Method } from './internal/wire';
+import type { HttpAnswer, KeyspaceHash, MemberStatus, Members } from './memberStatus';
+import { RoundTrips } from './roundTrips';
+import type { Target } from './transport';
 
 /** The options of an HTTP GET request to a member. */
 export interface HttpOptions extends MemberCallOptions {

@@ -1,8 +1,9 @@
 /** The updates of a watch, and how to follow keys with one. */
 
 import { EtcdscopeError, hasCode } from '../base/errors';
-import { type CallOptions, type KeyRange, type KeyValue, prefixRange } from '../base/keyValue';
-import type { Span } from '../keyspace/keyspaceReader';
+import { type KeyRange, prefixRange } from '../base/keyRange';
+import type { CallOptions, KeyValue } from '../base/keyValue';
+import type { Span } from '../keyspace/spans';
 
 /** A change to one key. */
 export interface WatchEvent {

@@ -1,260 +1,27 @@
-/** Asks each member for its facts, and draws those of the cluster from them. */
+/** Asks each member for its facts. */
 
-import { bytesFromText } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
+import { firstThat } from '../base/concurrency';
 import { throwIfAborted } from '../base/errors';
-import { parseRoute } from '../base/locations';
-import { findRepeatedLoopback } from '../base/thisMachine';
-import type { ClusterMember, KeyspaceHash, MemberStatus } from '../etcd/clusterTypes';
-import type { UnusableAddress } from '../etcd/endpoint';
-import type { EtcdReader } from '../etcd/etcdStore';
-import {
-  type AuthenticationFacts,
-  type ClusterFacts,
-  type CompactionFacts,
-  type ConsistencyFacts,
-  type EndpointFacts,
-  type Fact,
-  type FirstAnswers,
-  type HashFacts,
-  known,
-  type MemberFacts,
-  type MemberRole,
-  notAsked,
-  type RevisionGap,
-  settleAsFact,
-} from './healthFacts';
+import { findRepeatedLoopback } from '../base/localAddresses';
+import { parseRoute } from '../base/routeName';
+import { sleep } from '../base/timers';
+import type { UnusableAddress } from '../etcd/advertisedAddress';
+import type { EtcdReader } from '../etcd/etcdReader';
+import type { ClusterMember, MemberStatus } from '../etcd/memberStatus';
+import { behindBalancer } from './behindBalancer';
+import { Deadline } from './deadline';
+import type { MemberStanding } from './hashMembers';
+import { findRevisionGap } from './hashMembers';
+import type { ClusterFacts, EndpointFacts, Fact, FirstAnswers, MemberFacts, MemberRole } from './healthFacts';
+import { notAsked } from './healthFacts';
 import { measureMember, unmeasured } from './internal/members/measureMember';
-import {
-  type EndpointAnswer,
-  EndpointAnswers,
-  firstMemberList,
-  headStart,
-  unlisted,
-  whyUnreached,
-} from './internal/members/memberList';
+import type { EndpointAnswer } from './internal/members/memberList';
+import { EndpointAnswers, firstMemberList, headStart, unlisted, whyUnreached } from './internal/members/memberList';
 import { withSilentHosts } from './internal/members/ownNodes';
 import { MetricsMemory } from './memberMetrics';
-import { Deadline, type DeadlineOptions, firstThat, leaderOf, quorumOf, sleep, statusAlarms } from './memberState';
-
-/** A member's status, or the reason why it has none; further answers are pending. */
-export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'isEndpointShared' | 'status'>;
-
-export interface ComparisonOptions extends Omit<DeadlineOptions, 'access'> {
-  readonly access: Pick<DeadlineOptions['access'], 'hashKv' | 'look'>;
-}
-
-export interface HashOptions extends ComparisonOptions {
-  readonly isSkipped?: boolean | undefined;
-}
-
-export interface MemberHashes {
-  readonly consistency: Fact<ConsistencyFacts>;
-  /** By member id. */
-  readonly hashes: ReadonlyMap<bigint, Fact<HashFacts>>;
-}
-
-/**
- * Bytes in use, equal to etcd's default quota. Larger databases are not hashed: the member reads the whole database for
- * that, which takes seconds even at this size.
- */
-const maxHashedBytes = 2 * 1024 ** 3;
-
-/** A compaction can happen between the members' answers. The next attempt probably runs after it. */
-const maxAttempts = 3;
-
-/**
- * Asks all reached members for the hash of their keys, at the newest revision that all of them have.
- * @throws {EtcdscopeError} `cancelled`.
- */
-export async function hashMembers(members: readonly MemberStanding[], options: HashOptions): Promise<MemberHashes> {
-  const { access, deadline, signal, isSkipped } = options;
-  const refusal = isSkipped ? notAsked('notWanted') : whyNot(members);
-  if (refusal) {
-    return { consistency: refusal, hashes: new Map() };
-  }
-  let asked = members.flatMap(({ id, endpoint, status }) =>
-    endpoint !== undefined && status.value ? [{ id, endpoint, revision: status.value.header.revision }] : [],
-  );
-  for (let attempt = 1; ; attempt++) {
-    const revision = asked.reduce(
-      (least, each) => (each.revision < least ? each.revision : least),
-      asked[0]?.revision ?? 0n,
-    );
-    const answers = await Promise.all(
-      asked.map(({ endpoint }) =>
-        settleAsFact(access.hashKv(endpoint, revision, { timeoutMilliseconds: deadline.left, signal })),
-      ),
-    );
-    const isUneven = new Set(answers.map(({ value }) => value?.compactRevision)).size > 1;
-    if (!isUneven || attempt === maxAttempts || deadline.hasPassed) {
-      return {
-        consistency: known({ revision }),
-        hashes: new Map(asked.map(({ id }, index) => [id, factsOf(answers[index] as Fact<KeyspaceHash>)])),
-      };
-    }
-    // Each answer contains the current revision of its member.
-    asked = asked.map((each, index) => ({
-      ...each,
-      revision: answers[index]?.value?.header.revision ?? each.revision,
-    }));
-    const newest = asked.reduce((max, each) => (each.revision > max ? each.revision : max), 0n);
-    asked = asked.map((each, index) => (answers[index]?.value ? each : { ...each, revision: newest }));
-  }
-}
-
-/**
- * Finds out whether members count different revisions for the same writes. A member that only lags catches up before it
- * answers a linearizable read, so a revision below one that was seen before is proof. Hashes miss this: up to the
- * lowest revision they can be equal, and usually the other members have compacted it (etcd-io/etcd#13766).
- * @throws {EtcdscopeError} `cancelled`.
- */
-export async function findRevisionGap(
-  members: readonly MemberStanding[],
-  { access, deadline, signal }: ComparisonOptions,
-): Promise<RevisionGap | undefined> {
-  // Members that follow different leaders can be separate clusters, which a different check reports.
-  const leader = leaderOf(members);
-  const followers = members.flatMap(({ id, endpoint, status: { value } }) =>
-    endpoint !== undefined && value && value.leader === leader && !value.isLearner
-      ? [{ id, endpoint, revision: value.header.revision }]
-      : [],
-  );
-  const revision = newest(followers.map(each => each.revision)) ?? 0n;
-  const options = { timeoutMilliseconds: deadline.left, signal };
-  const lower = followers.filter(each => each.revision < revision);
-  const answers = await Promise.all(
-    lower.map(({ endpoint }) => settleAsFact(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
-  );
-  const behind = lower.filter((_, index) => (answers[index]?.value?.revision ?? revision) < revision);
-  return behind.length > 0 ? { revision, behind: behind.map(({ id }) => id) } : undefined;
-}
-
-function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked> | undefined {
-  if (members.some(({ isEndpointShared }) => isEndpointShared)) {
-    return notAsked('sharedEndpoint');
-  }
-  const statuses = members.flatMap(({ endpoint, status }) =>
-    endpoint !== undefined && status.value ? [status.value] : [],
-  );
-  if (statuses.length < 2) {
-    return notAsked('nothingToCompare');
-  }
-  const size = Math.max(...statuses.map(({ databaseSizeInUse }) => Number(databaseSizeInUse)));
-  return size > maxHashedBytes ? notAsked('databaseTooLarge', { size, limit: maxHashedBytes }) : undefined;
-}
-
-function factsOf({ value, problem }: Fact<KeyspaceHash>): Fact<HashFacts> {
-  return value ? known({ hash: value.hash, compactRevision: value.compactRevision }) : { problem };
-}
-
-/**
- * Finds out whether authentication is enabled.
- * @throws {EtcdscopeError} `cancelled`.
- */
-export async function authenticationFacts(
-  store: EtcdReader,
-  endpoint: string,
-  { deadline, signal }: DeadlineOptions,
-): Promise<Fact<AuthenticationFacts>> {
-  const { memberAccess } = store;
-  if (memberAccess.hasCredentials) {
-    // The connection has a user name, and etcd reported whether authentication is enabled when a token was requested.
-    return known({ isEnabled: !store.isAuthenticationDisabled });
-  }
-  const options = () => ({ timeoutMilliseconds: deadline.left, signal });
-  const asked = await settleAsFact(memberAccess.authStatus(endpoint, options()));
-  if (asked.value) {
-    return known({ isEnabled: asked.value.isEnabled });
-  }
-  // Only a cluster with authentication enabled rejects requests with these codes. But it asks a client without a
-  // certificate for a user name, so a denial then comes from a proxy.
-  const isDeniedByProxy = asked.problem.code === 'auth.permissionDenied' && !memberAccess.hasClientCertificate;
-  if (/^auth\./.test(asked.problem.code) && !isDeniedByProxy) {
-    return known({ isEnabled: true });
-  }
-  // Members before 3.5 do not report it. But clients with neither password nor certificate can read only if it is
-  // disabled.
-  if (memberAccess.hasClientCertificate || asked.problem.code === 'call.timeout') {
-    return { problem: asked.problem };
-  }
-  const read = await settleAsFact(memberAccess.look(endpoint, { key: anyKey, isSerializable: true }, options()));
-  if (read.value) {
-    return known({ isEnabled: false });
-  }
-  return /^auth\./.test(read.problem.code) ? known({ isEnabled: true }) : { problem: read.problem };
-}
-
-const anyKey = bytesFromText('health');
-
-/** Derived from answers that the members have already given: HashKV and /metrics both contain the compact revision. */
-export function compactionFacts(
-  members: readonly MemberFacts[],
-  hashes: ReadonlyMap<bigint, Fact<HashFacts>>,
-): Fact<CompactionFacts> {
-  const compactRevision = newest([
-    ...[...hashes.values()].flatMap(({ value }) => (value ? [value.compactRevision] : [])),
-    ...members.flatMap(({ metrics }) =>
-      metrics.value?.compactRevision === undefined ? [] : [BigInt(Math.trunc(metrics.value.compactRevision))],
-    ),
-  ]);
-  const currentRevision = newest(
-    members.flatMap(({ status, metrics }) => {
-      if (status.value) {
-        return [status.value.header.revision];
-      }
-      return metrics.value?.currentRevision === undefined ? [] : [BigInt(Math.trunc(metrics.value.currentRevision))];
-    }),
-  );
-  if (members.every(({ endpoint }) => endpoint === undefined)) {
-    return notAsked('memberUnreachable');
-  }
-  if (compactRevision === undefined || currentRevision === undefined) {
-    const problem = members.find(({ metrics }) => metrics.problem)?.metrics.problem;
-    return {
-      problem: problem ?? { code: 'call.unsupported', facts: { metric: 'etcd_debugging_mvcc_compact_revision' } },
-    };
-  }
-  const compactions = members.flatMap(({ metrics }) => metrics.value?.lastCompactionAt ?? []);
-  return known({
-    currentRevision,
-    // etcd reports -1 before the first compaction.
-    compactRevision: compactRevision < 0n ? 0n : compactRevision,
-    ...(compactions.length > 0 && { lastCompactionAt: Math.max(...compactions) }),
-  });
-}
-
-function newest(revisions: readonly bigint[]): bigint | undefined {
-  return revisions.reduce<bigint | undefined>(
-    (max, revision) => (max === undefined || revision > max ? revision : max),
-    undefined,
-  );
-}
-
-/**
- * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside
- * their network, and silence at their addresses proves nothing. Only a member that works, and is not connected to them,
- * shows that they are down.
- */
-export function behindBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
-  const { endpoint } = members.find(({ isEndpointShared }) => isEndpointShared) ?? {};
-  if (endpoint === undefined) {
-    return members;
-  }
-  const peerLists = members.flatMap(({ linearizableRead, metrics }) =>
-    linearizableRead.value !== undefined && metrics.value?.activePeers ? [metrics.value.activePeers] : [],
-  );
-  return members.map((member): MemberFacts => {
-    if (member.endpoint !== undefined || !member.isStarted) {
-      return member;
-    }
-    const isDisconnected = peerLists.length > 0 && !peerLists.flat().includes(member.id);
-    const status = isDisconnected
-      ? { problem: { code: 'cluster.memberDisconnected' as const, facts: { endpoint } } }
-      : notAsked('behindBalancer');
-    return { ...member, status };
-  });
-}
+import { leaderOf, quorumOf } from './quorum';
+import { statusAlarms } from './statusAlarms';
 
 export interface CollectMembersOptions {
   readonly signal?: AbortSignal;

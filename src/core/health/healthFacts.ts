@@ -2,15 +2,13 @@
  * The facts that the members and the store reported, and the reasons why others are unknown. They contain no judgement.
  */
 
-import { type ErrorCode, type ErrorFacts, type EtcdscopeError, throwIfUnexpected } from '../base/errors';
-import type {
-  CertificateDetails,
-  ClusterMember,
-  Intermediary,
-  MemberStatus,
-  PeerCertificate,
-} from '../etcd/clusterTypes';
-import type { LargestField, UnavailableApi } from '../kubernetes/objectParts';
+import type { ErrorCode, ErrorFacts } from '../base/errors';
+import { EtcdscopeError, throwIfUnexpected } from '../base/errors';
+import type { CertificateDetails, PeerCertificate } from '../etcd/certificates';
+import type { Intermediary } from '../etcd/intermediary';
+import type { ClusterMember, MemberStatus } from '../etcd/memberStatus';
+import type { UnavailableApi } from '../kubernetes/apiServices';
+import type { LargestField } from '../kubernetes/largestField';
 import type { WebhookFacts } from './internal/kubernetes/deadWebhooks';
 import type { MemberMetrics } from './memberMetrics';
 
@@ -434,4 +432,14 @@ export interface BackupFacts {
   readonly detail: string;
   /** `time` is in milliseconds since 1970. `isExamined` is false if the file was only listed. */
   readonly newest?: { readonly name: string; readonly time: number | undefined; readonly isExamined: boolean };
+}
+
+/** Derives a fact from another one; a problem is passed on unchanged. */
+export function mapFact<From, To>(fact: Fact<From>, map: (value: From) => Fact<To>): Fact<To> {
+  return fact.problem ? { problem: fact.problem } : map(fact.value as From);
+}
+
+/** Returns the error behind the problem of a fact. */
+export function errorOf(problem: Problem | undefined): EtcdscopeError | undefined {
+  return problem && problem.code !== 'notAsked' ? new EtcdscopeError(problem.code, problem.facts) : undefined;
 }

@@ -1,10 +1,7 @@
-/** The result of What Changed, as data. */
-
+/** The result of What Changed, as data. `src/report/whatChangedTexts.ts` puts it into words. */
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/writeHistory';
 import type { AuditLog, FoundUser } from '../kubernetes/auditLog';
-import type { FieldChange } from '../kubernetes/fieldChanges';
-
-// The result of What Changed, as data. `src/report/whatChangedTexts.ts` puts it into words.
+import type { FieldChange } from '../kubernetes/fieldChange';
 
 export interface TimelineOptions extends WriteSpan {
   /** Returns false for the keys with the prefix that are to be ignored. */

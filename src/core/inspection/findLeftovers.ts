@@ -1,8 +1,8 @@
 import { bytesFromText } from '../base/bytes';
 import { throwUnless } from '../base/errors';
-import type { ProviderCheck } from '../encryption/atRestCiphers';
+import type { ProviderCheck } from '../encryption/keyCandidates';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { isApiNamedIn, unavailableApis } from '../kubernetes/objectParts';
+import { isApiNamedIn, unavailableApis } from '../kubernetes/apiServices';
 import { registryPrefixes } from '../kubernetes/registryPath';
 import type { ReadOptions } from './inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from './internal/inspectSummaries';
@@ -10,7 +10,7 @@ import { deletionBlockers } from './internal/leftovers/deletionBlockers';
 import { LeftoverCollector } from './internal/leftovers/leftoverCollector';
 import { leftoversTask, summarizeObject } from './internal/leftovers/objectFacts';
 import type { Leftover, LeftoverReason, LeftoverReport } from './leftoverReport';
-import { orderTask } from './valueTasks';
+import { orderTask } from './valueTask';
 
 export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
   /** The prefixes of the API servers, without a trailing slash. Defaults to the usual ones. */

@@ -1,12 +1,13 @@
 import { LRUCache } from 'lru-cache';
 import { bytesFromText } from '../base/bytes';
-import { yieldIfDue } from '../base/concurrency';
 import { hasCode } from '../base/errors';
-import { type KeyValue, prefixRange, type RangeRequest } from '../base/keyValue';
+import { yieldIfDue } from '../base/eventLoop';
+import { prefixRange } from '../base/keyRange';
+import type { KeyValue, RangeRequest } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import type { FieldSelection } from '../kubernetes/fieldSelection';
 import type { JsonObject, JsonValue } from '../kubernetes/json';
-import { matchesSelector } from '../kubernetes/objectKinds';
-import type { FieldSelection } from '../kubernetes/schema';
+import { matchesSelector } from '../kubernetes/labelSelectors';
 import type { Sample } from './internal/whatChanged/timelineFacts';
 import { objectIn, podLabelsOf } from './internal/whatChanged/writtenObject';
 

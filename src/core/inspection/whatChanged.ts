@@ -1,52 +1,46 @@
-/** Explains a span of time, or the difference of two states. */
-
-import { equalBytes, latin1FromBytes } from '../base/bytes';
-import { batchesOf, groupBy } from '../base/collections';
-import { mapAtOnce, yieldIfDue } from '../base/concurrency';
-import { compareKeyspaces, type KeyDifference } from '../keyspace/compareKeyspaces';
-import { currentRevision, readPastKeys } from '../keyspace/keyReads';
-import { isInSpans, type KeyspaceReader, maxKeyBytesTogether } from '../keyspace/keyspaceReader';
+/**
+ * Explains a span of time in three steps. One pass over the writes collects the changes and the problems
+ * (`timelineFacts.ts`). Then the objects around each problem are read (`dependencies.ts`), and a table of rules finds
+ * the changes among them that can explain it (`ranking.ts`).
+ */
+import { equalBytes } from '../base/bytes';
+import { groupBy } from '../base/collections';
+import { mapAtOnce } from '../base/concurrency';
+import { isInSpans } from '../keyspace/spans';
 import type { Write, WriteHistory } from '../keyspace/writeHistory';
-import { type EntriesById, findUser, idOfEntry } from '../kubernetes/auditLog';
-import { fieldAt, type JsonObject, numberAt, objectAt, textAt } from '../kubernetes/json';
-import { matchesSelector } from '../kubernetes/objectKinds';
-import { internalRecords, prefixesOfBoth } from '../kubernetes/registryObjects';
-import { describeRegistryKey } from '../kubernetes/registryPath';
+import type { EntriesById } from '../kubernetes/auditLog';
+import { findUser, idOfEntry } from '../kubernetes/auditLog';
+import { objectAt, textAt } from '../kubernetes/json';
+import { internalRecords } from '../kubernetes/registryObjects';
+import { isAlarming, isStoppedController, systemWriter } from './alarmingChanges';
 import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelineProblem } from './changeTimeline';
-import { isAlarming, isStoppedController, rateRisk, systemWriter } from './concern';
-import { addBlockedDrains, allowsNoEviction } from './internal/whatChanged/blockedDrains';
-import { isCauseRole, type Relation } from './internal/whatChanged/causes/assignRoles';
+import { addBlockedDrains } from './internal/whatChanged/blockedDrains';
+import type { Relation } from './internal/whatChanged/causes/assignRoles';
+import { isCauseRole } from './internal/whatChanged/causes/assignRoles';
 import type { Change } from './internal/whatChanged/change';
-import { type Dependent, readDependencies } from './internal/whatChanged/dependencies';
+import { rateRisk } from './internal/whatChanged/changeRisk';
+import type { Dependent } from './internal/whatChanged/dependencies';
+import { readDependencies } from './internal/whatChanged/dependencies';
 import { findUnpulledImage, listGoverning, readFocus, readNodes, readServices } from './internal/whatChanged/focus';
-import { canAffectOthers, type FollowedProblem, findLinkedNamespaces } from './internal/whatChanged/linkedNamespaces';
+import type { FollowedProblem } from './internal/whatChanged/linkedNamespaces';
+import { canAffectOthers, findLinkedNamespaces } from './internal/whatChanged/linkedNamespaces';
 import { markUsers } from './internal/whatChanged/markUsers';
 import { canPrecede, estimateDelay, isLongBefore } from './internal/whatChanged/moment';
 import { findNamespacedDirectories, spansOfNamespaces } from './internal/whatChanged/namespaceScope';
 import { takeObject } from './internal/whatChanged/objectChanges';
 import { checkEndedLeases, takePlain } from './internal/whatChanged/plainChanges';
-import { findCauses, type RankedChange, rank, weighProblem } from './internal/whatChanged/ranking';
+import type { RankedChange } from './internal/whatChanged/ranking';
+import { findCauses, rank, weighProblem } from './internal/whatChanged/ranking';
 import { addAudited, addRecorded } from './internal/whatChanged/recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './internal/whatChanged/routineWrites';
 import { settle } from './internal/whatChanged/symptoms';
-import {
-  keyOf,
-  maxName,
-  type ObjectProblem,
-  type Place,
-  placeOf,
-  type Subject,
-  TimelineFacts,
-} from './internal/whatChanged/timelineFacts';
+import type { ObjectProblem, Place, Subject } from './internal/whatChanged/timelineFacts';
+import { keyOf, maxName, placeOf, TimelineFacts } from './internal/whatChanged/timelineFacts';
 import { markTrafficRisks } from './internal/whatChanged/trafficRisk';
 import { addMissingBindings } from './internal/whatChanged/untracedChanges';
 import { addWarnings } from './internal/whatChanged/warningEvents';
-import { fieldsFor, podLabelsOf } from './internal/whatChanged/writtenObject';
+import { fieldsFor } from './internal/whatChanged/writtenObject';
 import { ObjectReader, objectsAtOnce } from './objectReader';
-
-// Explains a span of time in three steps. One pass over the writes collects the changes and the problems
-// (`timelineFacts.ts`). Then the objects around each problem are read (`dependencies.ts`), and a table of rules finds
-// the changes among them that can explain it (`ranking.ts`).
 
 /** The number of problems that are explained, the worst first; and of problems and folded changes that are listed. */
 const maxExplained = 100;
@@ -469,133 +463,4 @@ function lineOf(
       .map(({ problem }) => describeProblem(problem)),
     trigger: started && { cause: started.cause, time: started.time, isTimeExact: started.isTimeExact },
   };
-}
-
-const maxDifferences = 100_000;
-/** The maximum total size of the differing keys, in bytes. */
-const maxKeyBytes = 32 * 1024 * 1024;
-/** Batches are small, because each key can have two values of more than a megabyte. */
-const together = {
-  maxItems: 16,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }: Pick<KeyDifference, 'key'>) => key.length,
-};
-
-/**
- * The order in which differences are processed. They have no times, so likely causes come before their effects. `*` is
- * any other resource.
- */
-const order =
-  'namespaces customresourcedefinitions nodes * deployments statefulsets daemonsets replicasets jobs pods endpointslices events'.split(
-    ' ',
-  );
-
-/**
- * Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the
- * later one.
- */
-export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader): WriteHistory {
-  const etcdPrefixes = prefixesOfBoth(earlier, later);
-  let until = 0n;
-  return {
-    isDifference: true,
-    etcdPrefixes,
-    // The revision of a write can be compacted, but its value is still that of the later state.
-    range: (request, options) => later.range({ ...request, revision: until }, options),
-    ranges: (requests, options) => later.ranges(requests, options),
-    readWrites: async ({ prefix, signal, progress, ...asked }, take) => {
-      const since = asked.since ?? (await currentRevision(earlier, { signal }));
-      until = asked.until ?? (await currentRevision(later, { signal }));
-      const found: (KeyDifference & { readonly rank: number; readonly revision: bigint })[] = [];
-      let bytes = 0;
-      const isFull = () => found.length >= maxDifferences || bytes > maxKeyBytes;
-      for await (const difference of compareKeyspaces(earlier, later, {
-        ...{ prefix, leftRevision: since, rightRevision: until, signal },
-        onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
-      })) {
-        const { key, right } = difference;
-        const rank = order.indexOf(describeRegistryKey(key, etcdPrefixes)?.resource ?? '*');
-        const revision = right?.modRevision ?? until;
-        found.push({ ...difference, key: new Uint8Array(key), rank: rank < 0 ? order.indexOf('*') : rank, revision });
-        bytes += key.length;
-        if (isFull()) {
-          break;
-        }
-      }
-      // A deletion has no revision here, and a Pod is deleted before it is replaced.
-      const placeOf = ({ rank, right }: (typeof found)[number]) =>
-        order[rank] === 'pods' && !right ? rank - 0.5 : rank;
-      found.sort((a, b) => placeOf(a) - placeOf(b) || Number(a.revision - b.revision));
-      for (const batch of batchesOf<(typeof found)[number]>(found, together)) {
-        const read = async (reader: KeyspaceReader, revision: bigint) => {
-          const keys = batch.map(({ key }) => ({ key, revision }));
-          return (await readPastKeys(reader, keys, { signal })).map(each => (each === 'compacted' ? undefined : each));
-        };
-        const [left, right] = await Promise.all([read(earlier, since), read(later, until)]);
-        for (const [at, { key, kind, revision }] of batch.entries()) {
-          const lease = () => (right[at] ?? left[at])?.lease ?? 0n;
-          const before = () => left[at]?.value;
-          const value = () => right[at]?.value;
-          take({ key, id: latin1FromBytes(key), revision, action: kind, lease, value, before });
-        }
-        await yieldIfDue();
-      }
-      return { since, until, gap: isFull() ? 'limit' : undefined };
-    },
-  };
-}
-
-export interface Waiting {
-  readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
-  /**
-   * The names of the first 500 PodDisruptionBudgets that allow no eviction: those of a workload, or all for a cordoned
-   * node. Absent if none was read.
-   */
-  readonly blockingBudgets?: readonly string[] | undefined;
-}
-
-/**
- * Returns what a rollout or a drain waits for. etcd has no trace of a refused eviction, but it has the conditions for
- * one.
- */
-export async function findWaiting(
-  objects: ObjectReader,
-  registry: string,
-  object: JsonObject,
-  revision: bigint,
-): Promise<Waiting> {
-  const list = (directory: string) => objects.list(`${registry}/${directory}/`, revision);
-  const namesOf = ({ metadata }: JsonObject) => [textAt(metadata, 'namespace'), textAt(metadata, 'name')];
-  const blocking = (all: readonly JsonObject[]) => all.filter(waitingState).map(each => namesOf(each).join('/'));
-  const focusState = waitingState(object);
-  // A drain ignores DaemonSets.
-  if (focusState || (object.kind !== 'Deployment' && object.kind !== 'StatefulSet')) {
-    const all = focusState === 'cordoned' ? await list('poddisruptionbudgets') : [];
-    return { focusState, blockingBudgets: all.length > 0 ? blocking(all) : undefined };
-  }
-  const [namespace, name] = namesOf(object);
-  const selectorOf = (owner: JsonObject) => fieldAt(owner, ['spec', 'selector']);
-  const budgets = await list(`poddisruptionbudgets/${namespace}`);
-  const blockingBudgets = blocking(budgets.filter(each => matchesSelector(selectorOf(each), podLabelsOf(object))));
-  if (blockingBudgets.length === 0) {
-    return {};
-  }
-  const cordoned = (await list('minions')).filter(waitingState).map(node => textAt(node, 'metadata', 'name'));
-  const { pods } = await objects.pods({ registry, namespace, name }, [selectorOf(object)], revision);
-  return pods.some(pod => cordoned.includes(textAt(pod, 'spec', 'nodeName')))
-    ? { focusState: 'blocksDrain', blockingBudgets }
-    : {};
-}
-
-/** Returns a state that is not a problem, but can be what somebody is waiting for. */
-function waitingState(object: JsonObject | undefined): Waiting['focusState'] {
-  const count = (...path: string[]) => numberAt(object, ...path) ?? 0;
-  switch (object?.kind) {
-    case 'PodDisruptionBudget':
-      return allowsNoEviction(object) ? 'blocking' : undefined;
-    case 'Deployment':
-      return count('status', 'updatedReplicas') < count('spec', 'replicas') ? 'rollingOut' : undefined;
-    default:
-      return object?.kind === 'Node' && fieldAt(object, ['spec', 'unschedulable']) ? 'cordoned' : undefined;
-  }
 }

@@ -1,18 +1,17 @@
-/** Reads the revisions of a key and the deleted keys, as far as they are not compacted. */
-
-import { emptyBytes } from '../base/bytes';
-import { batchesOf } from '../base/collections';
+/**
+ * Reads the revisions of a key, as far as they are not compacted.
+ *
+ * Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state
+ * of the key just before its last write is the result of the previous write. This ends at the creation of the key.
+ * Earlier revisions are available only as watch events, and for these a server reads all later revisions, of all keys.
+ * So only recent ones are searched (see writeHistory.ts).
+ */
 import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
-import { type CallOptions, type KeyRange, type KeyValue, later, nextKey } from '../base/keyValue';
-import { type CompareOptions, compareKeyspaces, differenceOf, type KeyDifference } from './compareKeyspaces';
-import { readPast, readPastKeys } from './keyReads';
-import { type KeyspaceReader, keysTogether } from './keyspaceReader';
+import type { CallOptions, KeyValue } from '../base/keyValue';
+import { later } from '../base/keyValue';
+import type { KeyspaceReader } from './keyspaceReader';
+import { readPast } from './readKey';
 import { maxPastRevisions } from './writeHistory';
-
-// Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state
-// of the key just before its last write is the result of the previous write. This ends at the creation of the key.
-// Earlier revisions are available only as watch events, and for these a server reads all later revisions, of all keys.
-// So only recent ones are searched (see writeHistory.ts).
 
 /** The fields of the updates of `EtcdStore.watch` that are used here. */
 export type HistoryUpdate =
@@ -248,143 +247,4 @@ export interface KeyHistory {
 export interface HistoryReader {
   /** @throws {EtcdscopeError} whatever reading throws; `cancelled`. */
   historyOf(key: Uint8Array, options?: CallOptions): Promise<KeyHistory>;
-}
-
-const readsAtOnce = 8;
-
-/**
- * Returns the oldest revision that can be read: that of the last compaction, or 1n. etcd has no call for this, so it is
- * searched for with small reads, in about eight round trips.
- * @param key Any key that the user can read. It need not exist.
- * @param newest The current revision.
- * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
- */
-export async function oldestRevision(
-  reader: Pick<KeyspaceReader, 'range'>,
-  key: Uint8Array,
-  newest: bigint,
-  options: CallOptions = {},
-): Promise<bigint> {
-  let low = 1n;
-  let high = newest;
-  while (low < high) {
-    const tried = [
-      ...new Set(
-        Array.from({ length: readsAtOnce }, (_, index) => low + ((high - low) * BigInt(index)) / BigInt(readsAtOnce)),
-      ),
-    ];
-    const answers = await Promise.all(
-      tried.map(revision => readPast(reader, key, { ...options, revision, keysOnly: true })),
-    );
-    const compacted = answers.lastIndexOf('compacted');
-    low = (tried[compacted] ?? low - 1n) + 1n;
-    high = tried[compacted + 1] ?? high;
-  }
-  return high;
-}
-
-/**
- * Returns a revision at which a key can be read as it was at the given one. A compaction keeps the last write before
- * it, but etcd refuses to read at the revision of that write. Returns the given revision if it is readable, or if that
- * state of the key is gone.
- * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
- */
-export async function readableRevision(
-  reader: Pick<KeyspaceReader, 'range'>,
-  key: Uint8Array,
-  revision: bigint,
-  { signal }: CallOptions = {},
-): Promise<bigint> {
-  const readAt = (at: bigint) => readPast(reader, key, { revision: at, keysOnly: true, signal });
-  if ((await readAt(revision)) !== 'compacted') {
-    return revision;
-  }
-  const newest = await reader.range({ key, countOnly: true }, { signal });
-  const oldest = await oldestRevision(reader, key, newest.revision, { signal });
-  const kept = await readAt(oldest);
-  return kept && kept !== 'compacted' && kept.modRevision <= revision && revision < oldest ? oldest : revision;
-}
-
-/** The last deletion of a key. The key can exist again. */
-export interface Deletion {
-  readonly key: Uint8Array;
-  readonly revision: bigint;
-  /** True if the key had a lease, with which it may have expired. Absent if the source does not say. */
-  readonly hadLease?: boolean;
-  /** True if the revision is an estimate, as in `KeyValue`. */
-  readonly isLikely?: boolean;
-  /** True if no file has the last value. */
-  readonly isValueMissing?: boolean;
-}
-
-export interface Deletions {
-  /** In key order. */
-  readonly deletions: readonly Deletion[];
-  /** The first revision that was searched. */
-  readonly since: bigint;
-  /** The current revision of the store. */
-  readonly revision: bigint;
-  /** False if deletions can be missing, because the server did not confirm that it has sent all. */
-  readonly isComplete: boolean;
-  /** The maximum number of deletions, if there can be more: these are the last ones. */
-  readonly limit?: number;
-}
-
-export interface DeletionsOptions extends CallOptions {
-  /** The parts of the prefix that the user can read; absent if that is all of it. A file has no such limits. */
-  readonly parts?: readonly KeyRange[] | undefined;
-}
-
-/** A key that does not exist. The left side is its last state. */
-export interface DeletedKey extends KeyDifference {
-  /** The revision before the deletion, at which the last value can be read. */
-  readonly leftRevision: bigint;
-  /** True if it was deleted after the end of a file: other writes may have come before that. */
-  readonly isAfterEnd?: boolean;
-  /** True if only unused parts of a file have it: later values can be missing. */
-  readonly isRemnant?: boolean;
-}
-
-export interface DeletedKeysOptions extends CallOptions {
-  /**
-   * The keyspace in which the keys are missing, if it is not that of the deletions: the cluster to which a file
-   * belongs.
-   */
-  readonly current?: KeyspaceReader;
-}
-
-/** Yields the keys that were deleted and do not exist now, in key order. */
-export async function* deletedKeys(
-  reader: KeyspaceReader,
-  deletions: readonly Deletion[],
-  { signal, current: now = reader }: DeletedKeysOptions = {},
-): AsyncGenerator<DeletedKey, void, undefined> {
-  for (const part of batchesOf(deletions, keysTogether)) {
-    throwIfAborted(signal);
-    const requests = part.map(({ key }) => ({ key, countOnly: true }));
-    // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.
-    const counts = await Promise.all([...new Set([reader, now])].map(each => each.ranges(requests, { signal })));
-    const missing = part.filter((_, index) => counts.every(results => results[index]?.count === 0));
-    const before = missing.map(({ key, revision }) => ({ key, revision: revision - 1n }));
-    for (const [index, left] of (await readPastKeys(reader, before, { signal, keysOnly: true })).entries()) {
-      const difference = left === 'compacted' ? undefined : differenceOf(left, undefined);
-      if (difference) {
-        yield { ...difference, leftRevision: before[index]?.revision ?? 0n };
-      }
-    }
-  }
-}
-
-/** Yields the keys that exist at the end of a file, but no longer in its cluster, in key order. */
-export async function* keysDeletedLater(
-  file: KeyspaceReader,
-  cluster: KeyspaceReader,
-  options: Pick<CompareOptions, 'prefix' | 'signal' | 'onProgress'> = {},
-): AsyncGenerator<DeletedKey, void, undefined> {
-  const { revision } = await file.range({ key: nextKey(emptyBytes), countOnly: true }, options);
-  for await (const difference of compareKeyspaces(file, cluster, { ...options, keysOnly: true })) {
-    if (difference.kind === 'deleted') {
-      yield { ...difference, leftRevision: revision, isAfterEnd: true };
-    }
-  }
 }

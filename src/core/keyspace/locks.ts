@@ -3,7 +3,7 @@ import { getOrCreate } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { addLeases } from './internal/addLeases';
 import type { KeyspaceReader } from './keyspaceReader';
-import { walkValues } from './walkKeys';
+import { walkValues } from './walkValues';
 
 /**
  * A lock or an election. The client libraries, etcdctl and Vitess make one key for each client, below its name. Others,

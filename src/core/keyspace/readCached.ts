@@ -3,14 +3,19 @@
 import { setMaxListeners } from 'node:events';
 import { compareBytes, emptyBytes } from '../base/bytes';
 import { firstNotBefore } from '../base/collections';
-import { Limiter, yieldIfDue } from '../base/concurrency';
+import { Limiter } from '../base/concurrency';
 import { hasCode, throwIfAborted } from '../base/errors';
-import { type CallOptions, type KeyValue, nextKey, type RangeRequest, type RangeResult } from '../base/keyValue';
+import { yieldIfDue } from '../base/eventLoop';
+import { nextKey } from '../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
+import { type CachedKey, CachedPage } from './cachedPage';
+import { findInSorted } from './copyKeyspace';
 import { type PageContext, readCachedKeys, updatePage } from './internal/cache/updatePage';
-import { type CachedKey, CachedPage, type CachedReading, type DatedPage, type Summarizer, spanAfter } from './keyCache';
-import { isInRange, type KeyspaceReader, reaches, type Span } from './keyspaceReader';
-import { clippedTo } from './readableKeyspace';
-import { findInSorted, type ValuesPage, walkSpans } from './walkKeys';
+import { type CachedReading, type DatedPage, type Summarizer, spanAfter } from './keyCache';
+import type { KeyspaceReader } from './keyspaceReader';
+import { clippedTo } from './limitedReader';
+import { isInRange, reaches, type Span } from './spans';
+import { type ValuesPage, walkSpans } from './walkValues';
 
 export interface ReadCachedOptions extends CallOptions {
   readonly summarizer?: Summarizer;

@@ -2,7 +2,7 @@
 
 import { bytesFromText, latin1FromBytes, textFromBytes } from '../base/bytes';
 import { compressedPrefix } from './compressedStorage';
-import { WireReader } from './wireFormat';
+import { WireReader } from './wireReader';
 
 /**
  * The prefix reserved for encrypted values. The `identity` provider refuses to read values that begin with it

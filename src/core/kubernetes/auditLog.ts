@@ -3,8 +3,8 @@
  * pkg/apis/audit/v1/types.go. Bodies can hold Secrets, so nothing of them is kept but the resource version.
  */
 
-import { yieldIfDue } from '../base/concurrency';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
+import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions } from '../base/keyValue';
 import { listAt, numberAt, textAt, timeAt, tryParseJson } from './json';
 import { kindOfResource, placesOf } from './objectKinds';

@@ -1,99 +1,27 @@
-/** Hides the secrets in a value, and recognizes their copies. */
-
-import { createHmac } from 'node:crypto';
+/**
+ * Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as
+ * secret.
+ */
 import { bytesFromText, concatBytes, emptyBytes, textFromBytes } from '../base/bytes';
 import { readAtRestNames } from './atRestLabel';
 import { compressedPrefix, isCompressedObject } from './compressedStorage';
+import { credentialsIn, hasCredential, isEncodedCredential } from './credentials';
 import type { DecodedValue } from './decodedValue';
 import { decodeValue } from './decodeValue';
+import { isHelmConfigMap } from './helmRelease';
 import { hideCredentials } from './hideCredentials';
 import { isSecretField, secretElements, wordsBefore } from './internal/secrets/secretFields';
-import { isJsonObject, type JsonObject, type JsonValue } from './json';
-import { isHelmConfigMap } from './objectKinds';
-import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
+import type { JsonObject, JsonValue } from './json';
+import { isJsonObject } from './json';
+import { looksRandom, replaceOpaque } from './opaqueText';
+import type { EtcdPrefixes } from './registryPath';
+import { describeRegistryKey } from './registryPath';
 import { writeJson } from './renderValue';
-import {
-  containsSecretObject,
-  credentialsIn,
-  hasCredential,
-  isEncodedCredential,
-  isSecretByName,
-  isSecretKind,
-  looksRandom,
-  mentionsSecret,
-  replaceOpaque,
-} from './secretNames';
+import { SecretCopies } from './secretCopies';
+import { mentionsSecret } from './secretNames';
+import { containsSecretObject, isSecretByName, isSecretKind } from './secretObjects';
 import { lastApplied } from './shownValue';
 import { decodeContent, unpackValue } from './unpackValue';
-import { hasEnvelope } from './wireFormat';
-
-/** Shorter values are too often ordinary words. */
-const minLength = 8;
-/** Limits for hostile values: the characters of a secret, the number of all, and of those that begin alike. */
-const maxLength = 8192;
-const maxSecrets = 20_000;
-const maxAlike = 64;
-/**
- * The characters that are compared for each one of a text. If it resembles the secrets even more, its rest is hidden as
- * a whole.
- */
-const comparedPerCharacter = 16;
-
-/**
- * The secrets that were hidden once, to find them where nothing marks them: in a message, or in a copy of their object.
- */
-export class SecretCopies {
-  /** By their first characters, the longest first. */
-  private readonly byStart = new Map<string, string[]>();
-  private count = 0;
-
-  get all(): readonly string[] {
-    return [...this.byStart.values()].flat();
-  }
-
-  get isEmpty(): boolean {
-    return this.count === 0;
-  }
-
-  add(given: string): void {
-    const secret = given.length > maxLength ? '' : given.trim();
-    const alike = this.byStart.get(secret.slice(0, minLength)) ?? [];
-    if (secret.length >= minLength && this.count < maxSecrets && alike.length < maxAlike && !alike.includes(secret)) {
-      this.byStart.set(
-        secret.slice(0, minLength),
-        [...alike, secret].sort((a, b) => b.length - a.length),
-      );
-      this.count++;
-    }
-  }
-
-  isIn(text: string): boolean {
-    return this.replace(text, () => '') !== text;
-  }
-
-  replace(text: string, replacement: (secret: string) => string): string {
-    let result = '';
-    let copied = 0;
-    let budget = maxLength + comparedPerCharacter * text.length;
-    const isAt = (secret: string, at: number) => {
-      budget -= at + secret.length > text.length ? 1 : secret.length;
-      return text.startsWith(secret, at);
-    };
-    for (let at = 0; !this.isEmpty && at <= text.length - minLength; at++) {
-      const found = this.byStart.get(text.slice(at, at + minLength))?.find(each => isAt(each, at));
-      const secret = budget < 0 ? text.slice(at) : found;
-      if (secret !== undefined) {
-        result += text.slice(copied, at) + replacement(secret);
-        copied = at + secret.length;
-        at = copied - 1;
-      }
-    }
-    return result + text.slice(copied);
-  }
-}
-
-// Removes what is secret from values, for readers who must never see it, such as agents. What cannot be read counts as
-// secret.
 
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
@@ -443,28 +371,4 @@ export interface ConcealedValue {
   readonly secrets: readonly string[];
   /** True if `value` lacks any content of the original. */
   readonly hasHiddenParts: boolean;
-}
-
-/** Returns the text that stands for a secret. It is equal for equal secrets. */
-export function fingerprint(secret: Uint8Array | string, fingerprintKey: Uint8Array): string {
-  return `(hidden ${createHmac('sha256', fingerprintKey).update(secret).digest('hex').slice(0, 12)})`;
-}
-
-/** Like `concealValue`, with fingerprints, and without text that looks random. */
-export function concealFromAgent(
-  key: Uint8Array,
-  value: Uint8Array,
-  etcdPrefixes: EtcdPrefixes,
-  { fingerprintKey, ...options }: Fingerprinting,
-): ConcealedValue {
-  const copies = new SecretCopies();
-  let isReplaced = false;
-  const replacement = (secret: Uint8Array) => {
-    isReplaced = true;
-    return fingerprint(secret, fingerprintKey);
-  };
-  const concealed = concealValue(key, value, etcdPrefixes, { ...options, replacement, copies, hidesOpaque: true });
-  // Protobuf is also written anew to drop its unknown or corrupted fields.
-  const hasLostFields = hasEnvelope(value) && concealed !== value;
-  return { value: concealed, secrets: copies.all, hasHiddenParts: isReplaced || hasLostFields };
 }

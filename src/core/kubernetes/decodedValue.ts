@@ -1,11 +1,10 @@
 /** A stored value after decoding. */
 
-import type { Document, ParseOptions, SchemaOptions } from 'yaml';
-import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
 import type { AtRestNames } from './atRestLabel';
-import type { UnknownField } from './decodeMessage';
-import { type JsonValue, maxNesting, type Problem, ProblemError } from './json';
-import type { Envelope, WireField } from './wireFormat';
+import type { Problem } from './decodingProblem';
+import type { JsonValue } from './json';
+import type { Envelope } from './objectEnvelope';
+import type { WireField } from './wireStructure';
 
 /** What the bytes of a value can be packed in. */
 export type LayerKind = 'gzip' | 'zlib' | 'zstandard' | 'snappy' | 'snappyFrames' | 'base64';
@@ -79,27 +78,17 @@ export interface DecodedValue {
   readonly layers?: readonly LayerKind[];
 }
 
-interface YamlDocument {
-  readonly document: Document.Parsed;
-  /** The offset of a second document. Values that Kubernetes stores have none. */
-  readonly secondAt?: number;
-}
-
-/**
- * Returns the YAML document of a text with its errors; undefined if the text has no tokens.
- *
- * @throws {ProblemError} `tooDeep`, with the offset of the character.
- */
-export function readYamlDocument(text: string, options: ParseOptions & SchemaOptions): YamlDocument | undefined {
-  try {
-    const [document, second] = readYamlDocuments(text, { ...options, maxNesting });
-    return document && { document, ...(second && { secondAt: second.range[0] }) };
-  } catch (error) {
-    throw error instanceof YamlNestingError ? new ProblemError('tooDeep', error.offset) : error;
-  }
-}
-
 /** Returns true for a text of one line that ends with a line end, as `echo` writes it. In JSON, that has no meaning. */
 export function isLineWithEnd({ format, text = '' }: DecodedValue): boolean {
   return format === 'text' && /^[^\r\n]+[\r\n]+$/.test(text);
+}
+
+/** A field that is not in the schema table, and its position. */
+export interface UnknownField {
+  /** The path of the message in the object, such as `spec.containers[0]`; empty for the object itself. */
+  readonly path: string;
+  readonly number: number;
+  /** In bytes from the beginning of the value, starting with the field's tag. */
+  readonly start: number;
+  readonly end: number;
 }

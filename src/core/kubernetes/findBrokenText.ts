@@ -7,10 +7,10 @@ import { X509Certificate } from 'node:crypto';
 import { parseXml, XmlError } from '@rgrove/parse-xml';
 import { parse, TomlError } from 'smol-toml';
 import { isCollection, isMap, isScalar } from 'yaml';
-import { startsOfLines } from '../base/regularFile';
+import { startsOfLines } from '../base/textLines';
 import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
-import { maxNesting } from './json';
-import { type GuessedLanguage, guessLanguage } from './notation';
+import { maxNesting } from './decodingProblem';
+import { type GuessedLanguage, guessLanguage } from './guessLanguage';
 
 /** The first place at which a text is not valid in its language. */
 export interface BrokenText {

@@ -1,14 +1,9 @@
 /** Removes credentials from free text: the messages of Events and conditions, and the lines of logs. */
 
+import { type FoundCredential, findCommandPasswords, findCredentials, isEncodedCredential } from './credentials';
 import { decodeEscapes } from './internal/secrets/decodeEscapes';
 import { findMessageForms, findUrlUsers } from './internal/secrets/messageForms';
-import {
-  type FoundCredential,
-  findCommandPasswords,
-  findCredentials,
-  isEncodedCredential,
-  replaceOpaque,
-} from './secretNames';
+import { replaceOpaque } from './opaqueText';
 
 export interface HideOptions {
   /** Values that are secret although nothing in the text marks them, such as those of the Secrets of a Pod. */

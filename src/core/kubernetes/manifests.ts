@@ -4,11 +4,13 @@ import { textFromBytes } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
 import { EtcdscopeError } from '../base/errors';
 import type { DecodedValue } from './decodedValue';
+import { isHelmConfigMap } from './helmRelease';
 import { addressNotes, cleanedFields } from './internal/manifests/cleanedFields';
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from './json';
-import { fieldsThat, groupOf, isHelmConfigMap, placesOf, withField, without } from './objectKinds';
-import { writeYaml } from './renderValue';
+import { fieldsThat, withField, without } from './objectCopies';
+import { groupOf, placesOf } from './objectKinds';
+import { writeYaml } from './writeYaml';
 
 /**
  * Built-in kinds in the order in which they must be applied: each after what it refers to. The blank stands for all

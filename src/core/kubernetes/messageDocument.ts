@@ -17,13 +17,14 @@ import {
 import { bytesFromText, emptyBytes } from '../base/bytes';
 import { decodeValue } from './decodeValue';
 import type { ChangedValue } from './describeChange';
-import { ProblemList } from './editError';
+import { ProblemList } from './internal/encode/problemList';
 import { readText } from './internal/encode/readYamlText';
 import { findMessageProblems, libraryValue } from './internal/messages/messageProblems';
 import { childOf, isJsonObject, type JsonValue } from './json';
-import { descriptorOf, fitOf, type MessageType, registryOf } from './messageType';
-import { writeYaml } from './renderValue';
+import { fitOf } from './messageFit';
+import { descriptorOf, type MessageType, registryOf } from './messageType';
 import { decodeContent, isTooLargeToUnpack } from './unpackValue';
+import { writeYaml } from './writeYaml';
 
 interface ReadMessage {
   /** With the names of the `.proto` file, and with the fields of proto3 that have their default value. */

@@ -1,7 +1,8 @@
 import { decode, encode } from '@msgpack/msgpack';
 import { equalBytes } from '../base/bytes';
-import { ProblemList, valueOfNode } from './editError';
 import { readJsonText } from './internal/encode/jsonText';
+import { ProblemList } from './internal/encode/problemList';
+import { valueOfNode } from './textNode';
 
 export interface MessagePackText {
   /** JSON. */

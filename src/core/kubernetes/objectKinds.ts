@@ -1,13 +1,14 @@
-/** The kinds of objects, and selectors of their labels. */
-
-import { childOf, isJsonObject, type JsonObject, type JsonValue, listAt, objectAt, textAt } from './json';
-import { openShiftDirectory } from './registryObjects';
-import { type RegistryKey, resourceNameOf } from './registryPath';
-
-// Determines where the API server stores the objects of a kind. This is the inverse of registryPath.ts, which reads
-// keys.
-// Sources: the REST scopes and directories in k8s.io/kubernetes, pkg/registry and
-// pkg/kubeapiserver/default_storage_factory_builder.go; for custom resources k8s.io/apiextensions-apiserver.
+/**
+ * The kinds of objects, their resources and where they are stored.
+ *
+ * Determines where the API server stores the objects of a kind. This is the inverse of registryPath.ts, which reads
+ * keys.
+ * Sources: the REST scopes and directories in k8s.io/kubernetes, pkg/registry and
+ * pkg/kubeapiserver/default_storage_factory_builder.go; for custom resources k8s.io/apiextensions-apiserver.
+ */
+import { internalRecords, openShiftDirectory } from './registryObjects';
+import type { RegistryKey } from './registryPath';
+import { resourceNameOf } from './registryPath';
 
 /** An object as other objects refer to it. */
 export interface ObjectName {
@@ -157,86 +158,19 @@ function readKinds(): ReadonlyMap<string, KnownKind> {
   return kinds;
 }
 
-/**
- * Returns true if a label selector (k8s.io/apimachinery, metav1.LabelSelector) matches labels. An empty selector
- * matches all.
- */
-export function matchesSelector(selector: JsonValue | undefined, labels: JsonValue | undefined): boolean {
-  return (
-    Object.entries(objectAt(selector, 'matchLabels')).every(([name, value]) => childOf(labels, name) === value) &&
-    listAt(selector, 'matchExpressions').every(expression => {
-      const operator = textAt(expression, 'operator') ?? '';
-      const value = childOf(labels, textAt(expression, 'key') ?? '');
-      const isThere = value !== undefined && (!operator.endsWith('In') || listAt(expression, 'values').includes(value));
-      return isThere === (operator === 'In' || operator === 'Exists');
-    })
-  );
-}
-
-const requirement = /^(!?)\s*(\w[\w./-]*)\s*(?:(==?|!=)\s*([\w.-]*)|\s(in|notin)\s*\(([\w.,\s-]*)\))?$/;
-
-/**
- * Reads the `-l` of kubectl, such as `app=web,tier notin (db),!canary`, for {@link matchesSelector}. Returns undefined
- * if it is not valid.
- */
-export function parseLabelSelector(text: string): JsonObject | undefined {
-  const matchExpressions: JsonObject[] = [];
-  for (const part of text.split(/,(?![^(]*\))/)) {
-    const [, negation, key, sign, value, word, list] = requirement.exec(part.trim()) ?? [];
-    const values = (value ?? list)?.split(',').map(each => each.trim());
-    if (key === undefined || (negation && values)) {
-      return undefined;
-    }
-    const isNegated = negation === '!' || sign === '!=' || word === 'notin';
-    const positive = values ? 'In' : 'Exists';
-    const negative = values ? 'NotIn' : 'DoesNotExist';
-    matchExpressions.push({ key, operator: isNegated ? negative : positive, values: values ?? [] });
-  }
-  return { matchExpressions };
-}
-
-/** Returns a copy without some fields. */
-export function without(object: JsonObject, ...names: readonly string[]): JsonObject {
-  return fieldsThat(object, name => !names.includes(name));
-}
-
-/** Returns a copy without a field of its metadata; the value itself if it has no metadata. */
-export function withoutMetadataField<Value extends JsonValue | undefined>(
-  value: Value,
-  name: string,
-): Value | JsonObject {
-  if (!isJsonObject(value) || !isJsonObject(value.metadata)) {
-    return value;
-  }
-  const { [name]: _, ...metadata } = value.metadata;
-  return { ...(value as JsonObject), metadata };
-}
-
-/** Returns a copy with the fields whose name and value pass a test. */
-export function fieldsThat(object: JsonObject, passes: (name: string, value: JsonValue) => boolean): JsonObject {
-  return Object.fromEntries(Object.entries(object).filter(([name, value]) => passes(name, value)));
-}
-
-/** Returns a copy in which a field has a new value. An empty object removes the field. */
-export function withField(object: JsonObject, name: string, value: JsonValue): JsonObject {
-  const isEmpty = isJsonObject(value) && Object.keys(value).length === 0;
-  return isEmpty ? without(object, name) : { ...object, [name]: value };
-}
-
 /** Returns the API group; empty for the core group. */
 export function groupOf(apiVersion = ''): string {
   return apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 }
 
-/** How gzip begins in base64. */
-export const packedReleaseStart = 'H4sI';
+export interface ObjectPlace {
+  readonly name: string | undefined;
+  readonly namespace: string | undefined;
+}
 
-/**
- * Returns true for a ConfigMap with a Helm release, as `HELM_DRIVER=configmap` writes it (helm/helm,
- * pkg/storage/driver/cfgmaps.go). It is as secret as a Secret: a release contains all values of its chart, and the
- * Secrets that were made of them.
- */
-export function isHelmConfigMap(object: JsonValue | undefined): boolean {
-  const release = textAt(object, 'kind') === 'ConfigMap' && textAt(object, 'data', 'release');
-  return typeof release === 'string' && release.startsWith(packedReleaseStart);
+/** Returns the name and namespace that the object of a key must have; undefined if the key does not determine them. */
+export function placeOfKey(described: RegistryKey | undefined): ObjectPlace | undefined {
+  return described?.name === undefined || internalRecords.has(described.resource)
+    ? undefined
+    : { name: described.name, namespace: described.namespace };
 }

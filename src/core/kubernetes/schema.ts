@@ -1,24 +1,21 @@
-/** The API messages of Kubernetes, which of their fields to decode, and their versions in storage. */
-
-import { getOrCreate } from '../base/collections';
+/**
+ * The API messages of Kubernetes and OpenShift, read from the generated tables on first use, message by message:
+ * opening an object reads only the few messages that it consists of.
+ *
+ * The table is a text with one fact per line:
+ *
+ *   package core.v1 v1                    the package's short name, and the apiVersion of its objects
+ *   Pod kind                              a message; `kind` for an object with apiVersion and kind,
+ *                                         `list` if its JSON is its only field, a list,
+ *                                         `oneOf` if its JSON is the one field that is set
+ *   1 metadata meta.v1.ObjectMeta?        a field: number, JSON name (`.` for an inline message), type
+ *
+ * A type begins with `*` for a Go pointer (absent differs from zero), `[]` for a list, and `{}` for a map with string
+ * keys. It ends with `?` for `omitempty` and `~` for `omitzero`: without them, Go prints zero values and nulls. Types
+ * with a special JSON form (`Time`, `Quantity`, …) are named as in {@link specialTypeNames}.
+ */
 import { openShiftText } from './internal/schema/openShift.generated';
 import { schemaText } from './internal/schema/schema.generated';
-import { distinctKind } from './objectKinds';
-
-// The API messages of Kubernetes and OpenShift, read from the generated tables on first use, message by message:
-// opening an object reads only the few messages that it consists of.
-//
-// The table is a text with one fact per line:
-//
-//   package core.v1 v1                    the package's short name, and the apiVersion of its objects
-//   Pod kind                              a message; `kind` for an object with apiVersion and kind,
-//                                         `list` if its JSON is its only field, a list,
-//                                         `oneOf` if its JSON is the one field that is set
-//   1 metadata meta.v1.ObjectMeta?        a field: number, JSON name (`.` for an inline message), type
-//
-// A type begins with `*` for a Go pointer (absent differs from zero), `[]` for a list, and `{}` for a map with string
-// keys. It ends with `?` for `omitempty` and `~` for `omitzero`: without them, Go prints zero values and nulls. Types
-// with a special JSON form (`Time`, `Quantity`, …) are named as in {@link specialTypeNames}.
 
 /** The whole table: the messages of Kubernetes, and those of OpenShift's own API servers. */
 export const apiTable = schemaText + openShiftText;
@@ -212,218 +209,6 @@ function readShape(prefix: string | undefined): FieldType['shape'] {
 
 function isScalar(type: FieldType['type']): boolean {
   return scalarTypeNames.some(name => name === type);
-}
-
-// Formats resource quantities as Kubernetes prints them (k8s.io/apimachinery, pkg/api/resource): with the largest
-// suffix that keeps the number whole. Stored quantities are nearly always in that form already.
-
-/**
- * At most three digits, so that neither a thousand nor a Ki can move into the suffix; or a whole number without
- * trailing zeros.
- */
-const alreadyCanonical = /^(?:0|[1-9]\d{0,2}(?:[numkMGTPE]|[KMGTP]i)?|[1-9]\d{0,14}[1-9])$/;
-const quantityParts = /^([+-]?)(\d*)(?:\.(\d*))?([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d{1,18})?$/;
-
-const decimalExponents: Readonly<Record<string, number>> = {
-  n: -9,
-  u: -6,
-  m: -3,
-  k: 3,
-  M: 6,
-  G: 9,
-  T: 12,
-  P: 15,
-  E: 18,
-};
-const decimalSuffixes = new Map(Object.entries(decimalExponents).map(([suffix, exponent]) => [exponent, suffix]));
-const binarySuffixes = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
-
-/** The exponent of the smallest unit of a quantity. */
-const nano = -9;
-/** Maximum power of ten. Quantities with larger ones, which do not occur, are left unchanged. */
-const maxExponent = 100;
-/** The maximum of binary quantities. Larger ones are reduced to it. */
-const largestBinary = 2n ** 63n - 1n;
-
-/** Returns the canonical form, or undefined if the text is not a quantity. */
-export function canonicalQuantity(text: string): string | undefined {
-  if (alreadyCanonical.test(text)) {
-    return text;
-  }
-  const [, sign, whole = '', fraction = '', suffix = ''] = quantityParts.exec(text) ?? [];
-  if (sign === undefined || whole + fraction === '' || text.length > maxExponent) {
-    return undefined;
-  }
-  const isBinary = suffix.endsWith('i');
-  const isExponent = /^[eE]./.test(suffix);
-  let exponent = 0;
-  if (!isBinary) {
-    exponent = isExponent ? Number(suffix.slice(1)) : (decimalExponents[suffix] ?? 0);
-  }
-  if (Math.abs(exponent) > maxExponent) {
-    return text;
-  }
-  let magnitude = BigInt(whole + fraction) * (isBinary ? 1024n ** BigInt(binarySuffixes.indexOf(suffix)) : 1n);
-  let scale = exponent - fraction.length;
-  if (magnitude === 0n) {
-    return '0';
-  }
-  if (scale < nano) {
-    magnitude = divideUp(magnitude, 10n ** BigInt(nano - scale));
-    scale = nano;
-  }
-  const minus = sign === '-' ? '-' : '';
-  const binary = isBinary ? binaryForm(magnitude, scale) : undefined;
-  return minus + (binary ?? decimalForm(magnitude, scale, isExponent));
-}
-
-/** Returns the nearest number, or NaN if the text is not a quantity. */
-export function quantityNumber(text: string): number {
-  const [, sign, whole = '', fraction = '', suffix = ''] = quantityParts.exec(text) ?? [];
-  const exponent = /^[eE][^i]/.test(suffix) ? suffix.slice(1) : (decimalExponents[suffix] ?? 0);
-  return Number(`${sign}${whole}.${fraction}e${exponent}`) * 1024 ** Math.max(0, binarySuffixes.indexOf(suffix));
-}
-
-/** Returns undefined if a binary suffix would round the number: for fractions, and for less than 1 Ki. */
-function binaryForm(magnitude: bigint, scale: number): string | undefined {
-  const divisor = 10n ** BigInt(Math.max(0, -scale));
-  if (magnitude % divisor !== 0n || magnitude / divisor < 1024n) {
-    return undefined;
-  }
-  let rest = magnitude / divisor;
-  rest = rest > largestBinary ? largestBinary : rest;
-  let power = 0;
-  while (power < binarySuffixes.length - 1 && rest % 1024n === 0n) {
-    rest /= 1024n;
-    power++;
-  }
-  return `${rest}${binarySuffixes[power]}`;
-}
-
-function decimalForm(magnitude: bigint, scale: number, asExponent: boolean): string {
-  let rest = magnitude;
-  let exponent = scale;
-  while (rest % 10n === 0n) {
-    rest /= 10n;
-    exponent++;
-  }
-  while (exponent % 3 !== 0) {
-    rest *= 10n;
-    exponent--;
-  }
-  if (exponent === 0) {
-    return String(rest);
-  }
-  const suffix = asExponent ? undefined : decimalSuffixes.get(exponent);
-  return suffix === undefined && !asExponent
-    ? String(rest * 10n ** BigInt(exponent))
-    : `${rest}${suffix ?? `e${exponent}`}`;
-}
-
-/** Divides and rounds away from zero: a request for some resources must not become a request for none. */
-function divideUp(dividend: bigint, divisor: bigint): bigint {
-  return (dividend + divisor - 1n) / divisor;
-}
-
-/** The table lacks the messages of the aggregator. */
-const aggregatorVersions: readonly string[] = ['apiregistration.k8s.io/v1', 'apiregistration.k8s.io/v1beta1'];
-
-/**
- * Returns true if an API server that has a built-in kind can be expected to read it in a version. Releases remove alpha
- * versions from their code, while they keep reading the beta versions that they no longer serve.
- */
-export function isUsualStorageVersion(kind: string, apiVersion: string): boolean {
-  if (kind === 'APIService') {
-    return aggregatorVersions.includes(apiVersion);
-  }
-  const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
-  return (
-    findKind(apiVersion, kind) !== undefined && distinctKind(kind, group) === kind && !/alpha\d+$/.test(apiVersion)
-  );
-}
-
-// Names the fields of an object that a question needs. The decoder skips all others, and builds nothing for them.
-
-/** Takes the place of each field that is not selected. The decoder lists a field without any entry as unknown. */
-export const skippedField: FieldType = {
-  number: 0,
-  name: '',
-  type: 'bytes',
-  message: undefined,
-  shape: 'single',
-  isInline: false,
-  isPointer: false,
-  omitsZero: true,
-  whenAbsent: 'omit',
-};
-
-/**
- * A path has the names of JSON with dots between them. It leads through lists, as `spec.containers.name` does, and
- * selects everything below its end. A map is always selected as a whole. Keep a selection in a constant, because it
- * remembers the types that it has narrowed.
- */
-export class FieldSelection {
-  static readonly all = new FieldSelection(true, new Map());
-  static readonly none = new FieldSelection(false, new Map());
-
-  private readonly narrowed = new Map<MessageType, MessageType>();
-
-  /** @param hasOthers True if the fields without an entry in `parts` are selected. */
-  private constructor(
-    private readonly hasOthers: boolean,
-    private readonly parts: ReadonlyMap<string, FieldSelection>,
-  ) {}
-
-  /** Returns a selection that also has these fields. */
-  with(...paths: readonly string[]): FieldSelection {
-    return paths.reduce<FieldSelection>((each, path) => each.replace(path.split('.'), FieldSelection.all), this);
-  }
-
-  /** Returns a selection that lacks these fields. */
-  without(...paths: readonly string[]): FieldSelection {
-    return paths.reduce<FieldSelection>((each, path) => each.replace(path.split('.'), FieldSelection.none), this);
-  }
-
-  /** Returns the type with {@link skippedField} in the place of the fields that are not selected. */
-  narrow(type: MessageType): MessageType {
-    // The other messages are printed as one of their fields, whose name is in no path.
-    if (this === FieldSelection.all || type.json !== 'object') {
-      return type;
-    }
-    return getOrCreate(this.narrowed, type, () => ({
-      ...type,
-      fields: type.fields.map(field => field && this.narrowField(field)),
-      alwaysPrinted: type.alwaysPrinted.filter(({ name }) => this.partAt(name) !== FieldSelection.none),
-    }));
-  }
-
-  private narrowField(field: FieldType): FieldType {
-    const part = field.isInline ? this : this.partAt(field.name);
-    if (part === FieldSelection.none) {
-      return skippedField;
-    }
-    if (field.message === undefined || field.shape === 'map') {
-      return field;
-    }
-    return { ...field, message: part.narrow(field.message) };
-  }
-
-  private partAt(name: string): FieldSelection {
-    return this.parts.get(name) ?? (this.hasOthers ? FieldSelection.all : FieldSelection.none);
-  }
-
-  private replace([name, ...rest]: readonly string[], replacement: FieldSelection): FieldSelection {
-    if (name === undefined || this === replacement) {
-      return replacement;
-    }
-    const part = this.partAt(name).replace(rest, replacement);
-    return new FieldSelection(this.hasOthers, new Map(this.parts).set(name, part));
-  }
-}
-
-/** Returns a selection of only these fields. */
-export function selectFields(...paths: readonly string[]): FieldSelection {
-  return FieldSelection.none.with(...paths);
 }
 
 /** `structure` omits embedded JSON, whose errors affect no other field. */

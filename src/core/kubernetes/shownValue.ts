@@ -1,20 +1,14 @@
 /** Returns values and messages without their secrets. */
 
 import { bytesFromText } from '../base/bytes';
+import { hasCredential, isEncodedCredential } from './credentials';
 import type { DecodedValue } from './decodedValue';
 import { hideCredentials } from './hideCredentials';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
+import { hasOpaque, looksRandom } from './opaqueText';
 import type { EtcdPrefixes } from './registryPath';
-import {
-  containsSecretObject,
-  hasCredential,
-  hasOpaque,
-  isEncodedCredential,
-  isSecretByName,
-  isSecretName,
-  looksRandom,
-  mentionsSecret,
-} from './secretNames';
+import { isSecretName, mentionsSecret } from './secretNames';
+import { containsSecretObject, isSecretByName } from './secretObjects';
 
 /** Maximum length of a value in a one-line summary, in characters. */
 const maxShown = 80;

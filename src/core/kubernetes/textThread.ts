@@ -1,18 +1,23 @@
-/** Work on texts, which goes to a thread if they are long. */
-
-import { yieldIfDue } from '../base/concurrency';
+/**
+ * Runs the functions that parse texts of any length outside of the caller's thread. YAML takes up to 7 ms per thousand
+ * characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
+ */
 import { EtcdscopeError } from '../base/errors';
-import { type ConcealedValue, concealFromAgent, type Fingerprinting, hasSecret } from './concealValue';
+import { yieldIfDue } from '../base/eventLoop';
+import type { ConcealedValue, Fingerprinting } from './concealValue';
+import { hasSecret } from './concealValue';
 import type { DecodedValue } from './decodedValue';
-import { entryOf, isEditError, type TextNode, type TextRange } from './editError';
+import { isEditError } from './editError';
 import type { BrokenText } from './findBrokenText';
-import { type EditOptions, encodeEdit, encodeNew } from './internal/encode/encodeEdit';
-import { nodesOfJson } from './internal/encode/jsonText';
-import { type EditLanguage, readNodes } from './internal/encode/readYamlText';
+import { concealFromAgent } from './fingerprints';
+import type { EditOptions } from './internal/encode/encodeEdit';
+import { encodeEdit, encodeNew } from './internal/encode/encodeEdit';
+import type { EditLanguage } from './internal/encode/readYamlText';
+import { readNodes } from './internal/encode/readYamlText';
 import type { PackedText } from './internal/layers/packedTexts';
-import { parseJson } from './internal/parseJson';
 import { formatJson } from './internal/plainJson/formatJson';
-import { type MergedJson, mergeJson } from './internal/plainJson/mergeJson';
+import type { MergedJson } from './internal/plainJson/mergeJson';
+import { mergeJson } from './internal/plainJson/mergeJson';
 import { writeJsonLike } from './internal/plainJson/writeJsonLike';
 import { findReferences } from './internal/references/findReferences';
 import { renderEntry } from './internal/render/renderEntry';
@@ -20,19 +25,19 @@ import type { FoundLines } from './internal/search/lineMatcher';
 import { matchValues } from './internal/search/matchValues';
 import { replacementsIn } from './internal/search/replaceText';
 import { callThread } from './internal/thread/callThread';
-import { type JsonObject, type JsonValue, textAt } from './json';
+import type { JsonObject } from './json';
 import type { MessageText } from './messageDocument';
 import type { MessageType, SchemaFile } from './messageType';
-import { findOneLineJson } from './notation';
-import { type LocatedReferences, maxLocated } from './references';
+import { findOneLineJson } from './plainJson';
+import type { LocatedReferences } from './referencesInText';
+import { maxLocated } from './referencesInText';
 import type { Validation } from './refusal';
 import type { EtcdPrefixes } from './registryPath';
-import { type RenderOptions, renderJson, renderYaml } from './renderValue';
+import type { RenderOptions } from './renderValue';
+import { renderJson, renderYaml } from './renderValue';
+import type { TextNode } from './textNode';
 import { decodeContent, isPacked, isTooLargeToUnpack } from './unpackValue';
 import type { Replacement, TextQuery, ValueQuery } from './valueQuery';
-
-// Runs the functions of the parent folder that parse texts of any length outside of the caller's thread. YAML takes up
-// to 7 ms per thousand characters, and in VS Code all extensions share one thread. Short texts are parsed directly.
 
 /**
  * Maximum length of texts in characters, and of stored values in bytes, that are parsed directly. Takes less than 50 ms
@@ -311,34 +316,4 @@ async function unlessTooLarge<Result>(call: Promise<Result>): Promise<Result | u
     }
     throw error;
   }
-}
-
-const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
-
-/**
- * The maximum length of all annotations of an object together (k8s.io/apimachinery, pkg/api/validation/objectmeta.go).
- */
-const maxCopy = 256 * 1024;
-
-/**
- * Returns where the YAML of an object repeats its name and namespace: in the annotation in which `kubectl apply` keeps
- * a copy of the object.
- */
-export function copiedNames(yaml: string, object: JsonValue | undefined): readonly TextRange[] {
-  const copy = textAt(object, 'metadata', 'annotations', lastApplied)?.trimEnd() ?? '';
-  const start = yaml.indexOf('{', yaml.indexOf(`\n    ${lastApplied}: `));
-  // With escaped characters, the copy is not in the text as it is.
-  if (copy === '' || copy.length > maxCopy || !yaml.startsWith(copy, start)) {
-    return [];
-  }
-  try {
-    parseJson(copy);
-  } catch {
-    return [];
-  }
-  const copied = entryOf(nodesOfJson(copy), 'metadata')?.value;
-  return ['name', 'namespace'].flatMap(name => {
-    const value = entryOf(copied, name)?.value;
-    return value ? [{ start: start + value.start, end: start + value.end }] : [];
-  });
 }

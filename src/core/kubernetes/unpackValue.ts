@@ -8,11 +8,15 @@ import { decodeValue } from './decodeValue';
 import { selfDescribedCbor } from './internal/cbor/cborReader';
 import { base64 } from './internal/layers/base64Text';
 import { gzip, zlib } from './internal/layers/deflated';
-import { type LayerFormat, LayerTooLargeError } from './internal/layers/layer';
+import type { LayerFormat } from './internal/layers/layer';
+import { LayerTooLargeError } from './internal/layers/layer';
 import { snappy, snappyFrames } from './internal/layers/snappy';
 import { zstandard } from './internal/layers/zstandard';
-import { describeRegistryKey, type EtcdPrefixes } from './registryPath';
-import { hasEnvelope, hasWholeFields, type WireField } from './wireFormat';
+import { hasEnvelope } from './objectEnvelope';
+import type { EtcdPrefixes } from './registryPath';
+import { describeRegistryKey } from './registryPath';
+import { hasWholeFields } from './wireReader';
+import type { WireField } from './wireStructure';
 
 /** In the order in which they are tried. */
 const formats: readonly LayerFormat[] = [gzip, zlib, zstandard, snappyFrames, base64, snappy];
@@ -203,17 +207,4 @@ export function decodeContent(
  */
 export function isTooLargeToUnpack({ layers, format, problem }: DecodedValue): boolean {
   return layers !== undefined && format === 'binary' && problem?.code === 'tooLarge';
-}
-
-/** Returns the YAML of an object without the escapes of its quoted strings, in the same lines; empty if it has none. */
-export function unescapedYaml(yaml: string): string {
-  const plain = yaml.split('\n').map(unescapeLine).join('\n');
-  return plain === yaml ? '' : plain;
-}
-
-function unescapeLine(line: string): string {
-  if (line.endsWith('"')) {
-    return line.replaceAll(/\\["\\t]/g, each => JSON.parse(`"${each}"`));
-  }
-  return line.endsWith("'") ? line.replaceAll("''", "'") : line;
 }

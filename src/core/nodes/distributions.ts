@@ -1,41 +1,19 @@
-/** All distributions, and the scripts that they write for the steps of a plan. */
-
-import { shellWord } from '../base/safeText';
-import {
-  apiServerClientIn,
-  type Commands,
-  check,
-  clientIn,
-  type Distribution,
-  defineAsOwner,
-  defineFindOwner,
-  defineIsTrusted,
-  findWorkFolder,
-  kubeadmCertificateFolders,
-  type Layout,
-  type MemberTraces,
-  manifests,
-  usualDataDirectory,
-} from './driver';
+/** All distributions, and which of them runs on a node. A distribution with procedures has its own file. */
+import type { Layout } from './distributionLayout';
+import type { Distribution, MemberTraces } from './internal/distributions/distribution';
+import { apiServerClientIn, clientIn } from './internal/distributions/distribution';
 import { k0s } from './internal/distributions/k0s';
 import { kubeadm } from './internal/distributions/kubeadm';
 import { openshift } from './internal/distributions/openShift';
 import { other } from './internal/distributions/other';
 import { k3s, rke2 } from './internal/distributions/rancher';
-import { findSettings, systemd } from './internal/distributions/systemd';
+import { systemd } from './internal/distributions/systemd';
 import { talos } from './internal/distributions/talos';
-import {
-  blanks,
-  type DistributionId,
-  type NodeProfile,
-  type NodeSetup,
-  type NodeStep,
-  type StepKind,
-  type System,
-  systems,
-} from './nodeProfile';
-
-// The list of the distributions. One with procedures has its own file.
+import { kubeadmCertificateFolders, manifests } from './kubeadmLayout';
+import { usualDataDirectory } from './nodePaths';
+import type { NodeProfile } from './nodeProfile';
+import type { DistributionId, NodeSetup, System } from './nodeSetup';
+import { blanks, systems } from './nodeSetup';
 
 const canonical: Layout = {
   label: 'Canonical Kubernetes',
@@ -145,67 +123,4 @@ export function assumeSetup(system: NodeSetup['system'], known: Partial<NodeSetu
     client: known.client ?? usual.client,
     unit: known.unit ?? usual.service ?? blanks.unit,
   };
-}
-
-// Turns steps into scripts.
-
-/**
- * Returns the commands of a step; undefined if a person has to carry it out.
- * @param run See `nameRun`. Only a step with a work folder requires it.
- */
-export function writeCommands<Kind extends StepKind>(step: NodeStep<Kind>, run = ''): Commands | undefined {
-  return distributionOf(step.node).driver[step.kind]?.(step, run);
-}
-
-const localKinds: readonly StepKind[] = ['rebuild', 'upload', 'createJoinToken', 'copyAuthority'];
-
-/** Returns true if a step runs on the user's machine, and not on its node. */
-export function isLocalStep({ kind, node }: NodeStep): boolean {
-  return localKinds.includes(kind) || !distributionOf(node).hasShell;
-}
-
-/**
- * Returns a script in which each command runs only if those before it have succeeded, whatever the options of the
- * shell. It is one subshell: a part of it runs nothing, and it neither ends nor changes the shell into which it is
- * pasted. It has no comments, because an interactive zsh would run them.
- */
-export function writeScript(node: NodeSetup, run: string, commands: Commands): string {
-  const all = [...checkBlanks([...defineNames(node, run, commands), ...commands].join()), ...commands];
-  const definitions = defineNames(node, run, all);
-  if (definitions.length === 0 && all.length === 1) {
-    return all.join();
-  }
-  const chain = all.map(command => (command.includes(' ||') ? `{ ${command}; }` : command));
-  return ['(', ...definitions, chain.join(' &&\n'), ')'].join('\n');
-}
-
-/** The quotes keep an editor from replacing the blank in all places. */
-function checkBlanks(script: string): Commands {
-  return Object.values(blanks)
-    .filter(blank => new RegExp(`\\b${blank}\\b`).test(script))
-    .map(blank => check(`[ ${blank} != ${blank.replace('_', "''_")} ]`, `Replace ${blank} everywhere first.`));
-}
-
-/** Returns the definitions that the commands use. */
-function defineNames(node: NodeSetup, run: string, commands: Commands): readonly string[] {
-  const { caFile, certificateFile, keyFile } = node.client ?? {};
-  const files = Object.entries({ CACERT: caFile, CERT: certificateFile, KEY: keyFile }).flatMap(([name, path]) =>
-    path ? `ETCDCTL_${name}=${shellWord(path)}` : [],
-  );
-  const definitions: readonly (readonly [use: RegExp, definition: string])[] = [
-    [/\$run\b/, `run=${shellWord(run)}`],
-    [/\$\{?data\b|\bas_owner /, `data=${shellWord(node.dataDirectory)}`],
-    [/\$work\b/, `work=${findWorkFolder(node, run)}`],
-    [/\/etcdctl /, files.length > 0 ? ['export', ...files].join(' \\\n  ') : ''],
-    [/\b(?:fail|pause|as_owner) |"\$@"/, `fail() { printf '%s\\n' "$1" >&2; exit 1; }`],
-    [/\b(?:find_owner|is_trusted|as_owner) /, defineFindOwner],
-    [/\bis_trusted /, defineIsTrusted],
-    [/\bas_owner /, defineAsOwner],
-    [/\bpause /, 'within() { end=$(($(date +%s) + $1)); }'],
-    // Its output also ends a script whose connection is gone.
-    [/\bpause /, 'pause() { [ "$(date +%s)" -lt "$end" ] && echo Waiting && sleep 2 || fail "$1"; }'],
-    [/"\$@"/, findSettings(node).join('\n')],
-  ];
-  const used = definitions.filter(([use]) => commands.some(command => use.test(command)));
-  return used.map(([, definition]) => definition).filter(Boolean);
 }

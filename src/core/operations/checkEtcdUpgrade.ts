@@ -1,26 +1,15 @@
 /** Checks whether a cluster can run the next release of etcd. */
 
-import { rm } from 'node:fs/promises';
 import { presentItems } from '../base/collections';
-import type { ClusterMember } from '../etcd/clusterTypes';
-import type { EtcdReader } from '../etcd/etcdStore';
-import { compareReleases, isUnknownRelease, newestReleases, parseRelease, type Release } from '../health/checkFindings';
-import { collectMembers } from '../health/collectMembers';
+import type { ClusterMember } from '../etcd/memberStatus';
+import type { Release } from '../health/advisories';
+import { compareReleases, isUnknownRelease, newestReleases, parseRelease } from '../health/advisories';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { conditionOf, wasNotAsked } from '../health/memberState';
-import { describeSnapshot } from '../snapshot/openSnapshot';
+import { conditionOf, wasNotAsked } from '../health/quorum';
 import type { SnapshotMember } from '../snapshot/snapshotDescription';
-import { saveSnapshot, snapshotSources } from './saveSnapshot';
-
-/** What the database of a member says about the members, if it disagrees with the cluster. */
-export interface RecordDifferences {
-  /** Members that were removed, and would return. */
-  readonly removed: readonly SnapshotMember[];
-  /** Members that the database does not have, and that would be missing. */
-  readonly missing: readonly ClusterMember[];
-  /** Voting members that would become learners. */
-  readonly learners: readonly ClusterMember[];
-}
+import type { RefusedFlag } from './etcdFlags';
+import { hasEtcdSettings, refusedFlags } from './etcdFlags';
+import type { MemberRecords, RecordDifferences } from './memberRecords';
 
 /**
  * Compares the members of a cluster with the bucket `members` in the database. etcd 3.5 reads its members from the
@@ -34,159 +23,6 @@ function compareRecords(members: readonly ClusterMember[], records: readonly Sna
     missing: members.filter(({ id }) => !recorded.has(id)),
     learners: members.filter(({ id, isLearner }) => !isLearner && recorded.get(id)?.isLearner === true),
   };
-}
-
-/** The members that the database of one member lists. */
-export interface MemberRecords {
-  /** The name of the member. */
-  readonly source: string;
-  readonly members: readonly SnapshotMember[];
-}
-
-export interface ReadRecordsOptions {
-  readonly signal?: AbortSignal;
-  /** Called with a number from 0 to 1, and with the name of the member that is being read. */
-  readonly onProgress?: (share: number, source: string) => void;
-}
-
-/**
- * Reads the members that the database of each member lists. No call returns them, so that each member has to send a
- * snapshot.
- * @param path a file for the snapshots. It is deleted.
- * @throws EtcdscopeError the errors of `saveSnapshot`.
- */
-export async function readMemberRecords(
-  store: EtcdReader,
-  path: string,
-  { signal, onProgress }: ReadRecordsOptions = {},
-): Promise<readonly MemberRecords[]> {
-  const sources = snapshotSources(await collectMembers(store, { isBrief: true, signal }));
-  const records: MemberRecords[] = [];
-  for (const [index, { endpoint, name, id }] of sources.entries()) {
-    const source = name || id.toString(16);
-    let members: readonly SnapshotMember[] = [];
-    try {
-      await saveSnapshot(store, path, {
-        member: endpoint,
-        memberId: id,
-        signal,
-        onProgress: ({ done, total }) => onProgress?.((index + done / Math.max(total, 1)) / sources.length, source),
-        inspect: async database => {
-          ({ members } = await describeSnapshot(database, { signal }));
-        },
-      });
-    } finally {
-      await rm(path, { force: true });
-    }
-    records.push({ source, members });
-  }
-  return records;
-}
-
-/**
- * The flags that a minor release of etcd no longer has, with their replacements (etcd-io/etcd,
- * server/etcdmain/config.go and server/embed/config.go of the branches release-3.4 to release-3.7). 3.7 also dropped
- * the two flags of the v2 discovery service, which its upgrade guide does not list.
- */
-const removedFlags: Readonly<Record<string, string>> = {
-  '3.5': `debug=log-level log-output=log-outputs log-package-levels next-cluster-version-compatible
-    experimental-backend-bbolt-freelist-type=backend-bbolt-freelist-type`,
-  '3.6': `enable-v2 experimental-enable-v2v3 proxy proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval
-    proxy-write-timeout`,
-  '3.7': `discovery discovery-proxy
-    experimental-bootstrap-defrag-threshold-megabytes=bootstrap-defrag-threshold-megabytes
-    experimental-compact-hash-check-enabled=feature-gates=CompactHashCheck
-    experimental-compact-hash-check-time=compact-hash-check-time
-    experimental-compaction-batch-limit=compaction-batch-limit
-    experimental-compaction-sleep-interval=compaction-sleep-interval
-    experimental-corrupt-check-time=corrupt-check-time
-    experimental-distributed-tracing-address=distributed-tracing-address
-    experimental-distributed-tracing-instance-id=distributed-tracing-instance-id
-    experimental-distributed-tracing-sampling-rate=distributed-tracing-sampling-rate
-    experimental-distributed-tracing-service-name=distributed-tracing-service-name
-    experimental-downgrade-check-time=downgrade-check-time
-    experimental-enable-distributed-tracing=enable-distributed-tracing
-    experimental-enable-lease-checkpoint=feature-gates=LeaseCheckpoint
-    experimental-enable-lease-checkpoint-persist=feature-gates=LeaseCheckpointPersist
-    experimental-initial-corrupt-check=feature-gates=InitialCorruptCheck
-    experimental-memory-mlock=memory-mlock
-    experimental-peer-skip-client-san-verification=peer-skip-client-san-verification
-    experimental-snapshot-catchup-entries=snapshot-catchup-entries
-    experimental-stop-grpc-service-on-defrag=feature-gates=StopGRPCServiceOnDefrag
-    experimental-txn-mode-write-with-shared-buffer=feature-gates=TxnModeWriteWithSharedBuffer
-    experimental-warning-apply-duration=warning-apply-duration
-    experimental-warning-unary-request-duration=warning-unary-request-duration
-    experimental-watch-progress-notify-interval=watch-progress-notify-interval`,
-};
-
-/** The flags that a minor release was the first to have, and that an older one refuses after a downgrade. */
-const addedFlags: Readonly<Record<string, string>> = {
-  '3.6': `discovery-cacert discovery-cert discovery-dial-timeout discovery-endpoints discovery-insecure-skip-tls-verify
-    discovery-insecure-transport discovery-keepalive-time discovery-keepalive-timeout discovery-key discovery-password
-    discovery-request-timeout discovery-token discovery-user feature-gates log-format max-learners warning-unary-request-duration
-    experimental-warning-unary-request-duration
-    bootstrap-defrag-threshold-megabytes=experimental-bootstrap-defrag-threshold-megabytes
-    compact-hash-check-time=experimental-compact-hash-check-time
-    compaction-batch-limit=experimental-compaction-batch-limit
-    compaction-sleep-interval=experimental-compaction-sleep-interval
-    corrupt-check-time=experimental-corrupt-check-time
-    distributed-tracing-address=experimental-distributed-tracing-address
-    distributed-tracing-instance-id=experimental-distributed-tracing-instance-id
-    distributed-tracing-sampling-rate=experimental-distributed-tracing-sampling-rate
-    distributed-tracing-service-name=experimental-distributed-tracing-service-name
-    downgrade-check-time=experimental-downgrade-check-time
-    enable-distributed-tracing=experimental-enable-distributed-tracing
-    memory-mlock=experimental-memory-mlock
-    peer-skip-client-san-verification=experimental-peer-skip-client-san-verification
-    snapshot-catchup-entries=experimental-snapshot-catchup-entries
-    warning-apply-duration=experimental-warning-apply-duration
-    watch-progress-notify-interval=experimental-watch-progress-notify-interval`,
-};
-
-/** A configured flag that the target release does not accept. */
-export interface RefusedFlag {
-  /** Without hyphens at its beginning. */
-  readonly name: string;
-  /** The flag that replaces it, as `name` or `feature-gates=Name`. */
-  readonly replacement?: string;
-  /**
-   * True for a command line, with which etcd does not start. Unknown environment variables and keys of a configuration
-   * file are ignored, so that the setting has no effect.
-   */
-  readonly isFatal: boolean;
-  /** True if it is set to `false`. */
-  readonly isOff: boolean;
-}
-
-/** Returns true if a text has settings that nearly every member has: in flags, variables or a configuration file. */
-export function hasEtcdSettings(text: string): boolean {
-  return /data-dir|(client|peer)-urls|initial-cluster|(?<![${\w])ETCD_[A-Z]/.test(text);
-}
-
-/**
- * Returns the settings in the text of a manifest, a unit file or a configuration file that a release of etcd does not
- * know.
- * @param change the minor releases, such as `3.6` and `3.7`.
- */
-export function refusedFlags(
-  text: string,
-  change: { readonly from: string; readonly to: string; readonly isDowngrade: boolean },
-): readonly RefusedFlag[] {
-  const rows = (change.isDowngrade ? addedFlags[change.from] : removedFlags[change.to]) ?? '';
-  const settings = text.replaceAll(/(^|[ \t])#.*$/gm, '');
-  return rows
-    .split(/\s+/)
-    .filter(Boolean)
-    .flatMap(row => {
-      const equals = row.indexOf('=');
-      const name = equals < 0 ? row : row.slice(0, equals);
-      const replacement = equals < 0 ? undefined : row.slice(equals + 1);
-      const isFatal = new RegExp(`(?<![\\w-])--?${name}(?![\\w-])`).test(settings);
-      const variable = `ETCD_${name.replaceAll('-', '_').toUpperCase()}`;
-      const isIgnored = new RegExp(`(?<!\\w)${variable}(?!\\w)|^[ \\t]*["']?${name}["']?[ \\t]*:`, 'm').test(settings);
-      const isOff = new RegExp(`(?<![\\w-])(--?${name}|${variable})=["']?false`).test(settings);
-      return isFatal || isIgnored ? [{ name, ...(replacement !== undefined && { replacement }), isFatal, isOff }] : [];
-    });
 }
 
 /**

@@ -1,9 +1,11 @@
 import { presentItems } from '../base/collections';
-import { hashKv } from '../health/checkFindings';
-import { type HealthCheck, spaceConcern } from '../health/checkHealth';
-import { defaultThresholds } from '../health/checkResult';
+import { hashKv } from '../health/hashCheck';
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
-import { classifyAbsence, hasSharedEndpoint, type MemberSpace, spaceOf } from '../health/memberState';
+import type { HealthCheck } from '../health/healthReport';
+import { type MemberSpace, spaceOf } from '../health/memberSpace';
+import { classifyAbsence, hasSharedEndpoint } from '../health/quorum';
+import { spaceConcern } from '../health/spaceConcern';
+import { defaultThresholds } from '../health/thresholds';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
 /** How far {@link planFreeSpace} compacts, and which quota it assumes. */

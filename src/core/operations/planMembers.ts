@@ -1,9 +1,10 @@
 import { presentItems } from '../base/collections';
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
-import { hasSharedEndpoint, needsOwnHost, wasNotAsked } from '../health/memberState';
-import type { NodeStep } from '../nodes/nodeProfile';
+import { hasSharedEndpoint, needsOwnHost, wasNotAsked } from '../health/quorum';
+import type { NodeStep } from '../nodes/nodeStep';
 import { startOf } from './internal/memberStart';
-import { isSilent, type MemberChange, membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
+import { isSilent } from './internal/stepConditions';
+import { type MemberChange, membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
 
 /** Why a change is not possible. `member` is the one concerned. */
 export interface MemberObstacle {

@@ -1,24 +1,13 @@
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd/etcdStore';
 import { type ClusterFacts, settleAsFact } from '../health/healthFacts';
-import type { MemberSpace } from '../health/memberState';
+import type { MemberSpace } from '../health/memberSpace';
+import { awaitCluster, awaitStep, type PlanInProgress, stopped } from './awaitCluster';
 import { RunJournal } from './internal/runJournal';
 import { compact, endpointOf, runStep, soon, spaceIn } from './internal/runStep';
-import {
-  awaitCluster,
-  awaitStep,
-  type Condition,
-  conditionOfStep,
-  isSilent,
-  membersAfter,
-  type Plan,
-  type PlanInProgress,
-  type PlanMember,
-  type PlanStep,
-  type Surprise,
-  stopped,
-  surpriseOf,
-} from './plan';
+import { type Condition, conditionOfStep, isSilent, surpriseOf } from './internal/stepConditions';
+import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
+import type { Surprise } from './planConditions';
 
 /** How the caller of {@link runPlan} confirms, follows and cancels a run. */
 export interface RunPlanOptions {

@@ -1,68 +1,29 @@
-/** Saves a snapshot from the best member. */
+/** Saves a snapshot of a live cluster. */
 
 import { createHash } from 'node:crypto';
 import type { ReadStream } from 'node:fs';
-import { type FileHandle, lstat, rename, rm, stat, statfs } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
+import { lstat, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
 import { free } from '../base/memory';
-import { checkReplaceable, partialPath, removeWithProcess } from '../base/ownFiles';
+import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
-import type { Intermediary, MemberStatus } from '../etcd/clusterTypes';
-import type { EtcdReader } from '../etcd/etcdStore';
+import type { EtcdReader } from '../etcd/etcdReader';
+import type { Intermediary } from '../etcd/intermediary';
 import type { MemberReader } from '../etcd/memberAccess';
+import type { MemberStatus } from '../etcd/memberStatus';
 import { collectMembers } from '../health/collectMembers';
-import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { conditionOf } from '../health/memberState';
 import { describeSnapshot, snapshotStatus } from '../snapshot/openSnapshot';
-import { digestBytes, type SnapshotStatus } from '../snapshot/snapshotDescription';
+import type { SnapshotStatus } from '../snapshot/snapshotDescription';
+import { digestBytes } from '../snapshot/snapshotDigest';
 import { QuotaGuard } from './internal/quotaGuard';
 import { beginSnapshot } from './internal/runningSnapshots';
 import type { QuotaWarning } from './plan';
-
-/** A member that answers. */
-export type SnapshotSource = MemberFacts & { readonly endpoint: string };
-
-/**
- * Returns the members to save a snapshot from, those with the newest data first: the leader if there is a quorum, then
- * the members that have applied the most. If their data differs, a member of the majority comes before all of these.
- * One that was reached only through a proxy or a load balancer comes last, because any member can then send the
- * snapshot.
- * @throws {EtcdscopeError} the reason why no member can be reached.
- */
-export function snapshotSources(facts: ClusterFacts): readonly [SnapshotSource, ...SnapshotSource[]] {
-  const appliedIndex = ({ status }: MemberFacts): bigint => status.value?.raftAppliedIndex ?? -1n;
-  const { outage } = conditionOf(facts);
-  const isLeading = ({ id }: MemberFacts): boolean => !outage && id === facts.leader;
-  // If most members agree, the median is one of them, also while writes keep their revisions slightly apart.
-  const revisions = facts.members
-    .flatMap(({ status, isLearner }) => (status.value && !isLearner ? [status.value.header.revision] : []))
-    .sort((a, b) => Number(a - b));
-  const median = facts.revisionGap && revisions[Math.floor(revisions.length / 2)];
-  const isTypical = ({ status }: MemberFacts): boolean =>
-    median !== undefined && status.value?.header.revision === median;
-  const [first, ...others] = facts.members
-    .filter((member): member is SnapshotSource => member.endpoint !== undefined)
-    .sort(
-      (a, b) =>
-        Number(!b.isEndpointShared) - Number(!a.isEndpointShared) ||
-        Number(isTypical(b)) - Number(isTypical(a)) ||
-        Number(isLeading(b)) - Number(isLeading(a)) ||
-        Math.sign(Number(appliedIndex(b) - appliedIndex(a))),
-    );
-  if (!first) {
-    throw outage ?? new EtcdscopeError('connection.unreachable');
-  }
-  return [first, ...others];
-}
-
-/** Returns the name of the member that sends the snapshot, or the endpoint if that is not certain. */
-export function sourceName({ name, endpoint, isEndpointShared }: SnapshotSource): string {
-  return name === '' || isEndpointShared ? endpoint : name;
-}
+import { snapshotSources } from './snapshotSources';
 
 /** Which member {@link saveSnapshot} reads from, and how it handles the file. */
 export interface SaveSnapshotOptions {

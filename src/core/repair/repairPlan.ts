@@ -1,11 +1,9 @@
-/** The plan of a repair, its refusals and its journal. */
-
-import { writeCommands } from '../nodes/distributions';
-import { nodeFolder } from '../nodes/driver';
-import type { NodeSetup, NodeStep, Peer } from '../nodes/nodeProfile';
-
-// The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo
-// it.
+/**
+ * The steps of one action of a repair. Each of its nodes keeps it in a journal, so that a later run can finish or undo
+ * it.
+ */
+import type { NodeSetup, Peer } from '../nodes/nodeSetup';
+import type { NodeStep } from '../nodes/nodeStep';
 
 export const repairKinds = ['replace', 'remove', 'survivors', 'restore', 'certificates', 'space'] as const;
 export type RepairKind = (typeof repairKinds)[number];
@@ -51,93 +49,4 @@ export type PlanPart = (typeof planParts)[number];
 /** Returns the nodes that a plan uses, by their hosts. */
 export function listNodes(plan: RepairPlan): ReadonlyMap<string, NodeSetup> {
   return new Map(planParts.flatMap(part => plan[part].map(({ node }) => [node.host, node] as const)));
-}
-
-// Why a repair does not act. Each reason leads to a command that makes progress, or to what only a person can do.
-
-/** Why etcdscope does not change a machine, with the file or the flag. */
-export interface Doubt {
-  readonly reason: 'system' | 'moved' | 'owner' | 'setting' | 'process' | 'locked';
-  readonly subject: string;
-}
-
-export interface RepairRefusal {
-  readonly reason:
-    | Doubt['reason']
-    // The person can give these decisions with an option.
-    | 'decideReplacement'
-    | 'decideRemoval'
-    | 'unaccounted'
-    | 'needsHost'
-    | 'competing'
-    | 'noData'
-    // The person has to change the cluster.
-    | 'byHand'
-    | 'restoreByHand'
-    | 'obstacle'
-    | 'majorityIntact'
-    | 'noMajority'
-    | 'noSpace'
-    | 'aboveQuota'
-    | 'clock'
-    | 'authority'
-    | 'kubectl'
-    | 'incomparable'
-    | 'unusableName'
-    // The person has to change the request.
-    | 'conflict'
-    | 'twins'
-    | 'unreached'
-    | 'stranger'
-    | 'notGone'
-    | 'notReplaceable'
-    | 'unusableBackup'
-    | 'missingKeys'
-    | 'readOnly'
-    // An earlier repair is in the way.
-    | 'journal'
-    | 'otherNodes'
-    | 'servedSince'
-    | 'undoing'
-    | 'nothingToUndo'
-    | 'nothingToAbandon'
-    | 'tooLate'
-    | 'partlySwapped';
-  /** Hosts, members or keys. All are hostile text. */
-  readonly names: readonly string[];
-  readonly subject?: string;
-  /** For `noSpace`. */
-  readonly requiredBytes?: number;
-}
-
-export function refuse(reason: RepairRefusal['reason'], ...names: readonly string[]): RepairRefusal {
-  return { reason, names };
-}
-
-export const journalFile = `${nodeFolder}/journal`;
-
-export function canCarryOut(plan: RepairPlan): boolean {
-  return planParts.every(part =>
-    plan[part].every(step => step.kind !== 'inspect' && Array.isArray(writeCommands(step, plan.run))),
-  );
-}
-
-/** How far the last repair of some nodes has come. */
-export interface EarlierRepair {
-  readonly plan: RepairPlan;
-  /** The part that was interrupted, or how it has ended. */
-  readonly state: 'reversible' | 'final' | 'verification' | 'undo' | 'finished' | 'undone';
-  readonly reversibleStepsDone: number;
-  readonly finalStepsDone: number;
-  /**
-   * For each host in the plan, the host under which it is reached now. A node runs only the steps that its own journal
-   * has.
-   */
-  readonly hosts: ReadonlyMap<string, string>;
-  /** The hosts in the plan that are not among the given ones, or do not have the same journal. */
-  readonly missing: readonly string[];
-}
-
-export function isOpen(earlier: EarlierRepair | undefined): boolean {
-  return earlier !== undefined && earlier.state !== 'finished' && earlier.state !== 'undone';
 }

@@ -1,43 +1,21 @@
-/** Runs a repair until the cluster works, or abandons it. */
-
-import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
+/**
+ * Carries out a repair, or the rest of one. It stops at the first step that fails.
+ */
+import type { EtcdscopeError } from '../base/errors';
+import { throwIfUnexpected } from '../base/errors';
 import { openRegularFile } from '../base/regularFile';
-import { shellWord } from '../base/safeText';
-import { distributionOf, writeCommands, writeScript } from '../nodes/distributions';
-import {
-  checkFreeSpace,
-  createWorkFolder,
-  findWorkFolder,
-  manifests,
-  type NodeShell,
-  nodeFolder,
-  type ScriptResult,
-  snapshotFile,
-} from '../nodes/driver';
-import type { NodeSetup, NodeStep } from '../nodes/nodeProfile';
-import { formatJournal, type JournalMark } from './internal/repairJournal';
-import { type ObservedCluster, stoppedApiServer } from './observedCluster';
-import {
-  type Decisions,
-  decideNextStep,
-  isAction,
-  isCoveredBy,
-  type NextStep,
-  omitUsedDecisions,
-  type RepairAction,
-  type RepairCourse,
-} from './planRepair';
-import {
-  type EarlierRepair,
-  journalFile,
-  listNodes,
-  type PlanPart,
-  planParts,
-  type RepairPlan,
-  type RepairRefusal,
-} from './repairPlan';
-
-// Carries out a repair, or the rest of one. It stops at the first step that fails.
+import { createWorkFolder, findWorkFolder, nodeFolder, snapshotFile } from '../nodes/nodePaths';
+import { writeCommands, writeScript } from '../nodes/nodeScript';
+import type { NodeSetup } from '../nodes/nodeSetup';
+import type { NodeShell, ScriptResult } from '../nodes/nodeShell';
+import type { NodeStep } from '../nodes/nodeStep';
+import { checkFreeSpace } from '../nodes/scriptGuards';
+import type { EarlierRepair } from './earlierRepair';
+import { journalFile } from './earlierRepair';
+import type { JournalMark } from './internal/repairJournal';
+import { formatJournal } from './internal/repairJournal';
+import type { PlanPart, RepairPlan } from './repairPlan';
+import { listNodes, planParts } from './repairPlan';
 
 export interface PlannedStep {
   readonly part: PlanPart;
@@ -267,119 +245,4 @@ async function upload({ node, file }: NodeStep<'upload'>, run: string, shell: No
   } finally {
     await handle.close();
   }
-}
-
-// Closes the journal of a repair that will be neither finished nor undone. It deletes nothing.
-
-/** What a run has left on one node. */
-export interface NodeChanges {
-  readonly node: NodeSetup;
-  /** The former data is in `member.before-RUN`. */
-  readonly hasOldData: boolean;
-  /** Where the restored data is; undefined if the run has restored none. */
-  readonly restoredData: 'staged' | 'inUse' | undefined;
-  readonly isStopped: boolean;
-  readonly isApiServerStopped: boolean;
-}
-
-export const startApiServer = `mv -n ${stoppedApiServer} ${manifests}/`;
-
-/** @param run See `nameRun`. @throws as the shell does. */
-export async function readChanges(node: NodeSetup, run: string, shell: NodeShell): Promise<NodeChanges> {
-  const exists = async (path: string) => (await shell.run(writeScript(node, run, [`[ -e ${path} ]`]))).isSuccess;
-  const stopMark = distributionOf(node).execution?.findStopMark(node).path;
-  let restoredData: NodeChanges['restoredData'];
-  if (await exists('"$data/staged-$run"')) {
-    restoredData = (await exists('"$data/staged-$run/member"')) ? 'staged' : 'inUse';
-  }
-  return {
-    node,
-    hasOldData: await exists('"$data/member.before-$run"'),
-    restoredData,
-    isStopped: stopMark !== undefined && (await exists(shellWord(stopMark))),
-    isApiServerStopped: await exists(stoppedApiServer),
-  };
-}
-
-/** Returns true if some members have the restored data and others do not. They would start as two clusters. */
-export function isPartlySwapped(changes: readonly Pick<NodeChanges, 'restoredData' | 'hasOldData'>[]): boolean {
-  const hasBegun = changes.some(({ restoredData, hasOldData }) => restoredData === 'inUse' || hasOldData);
-  return hasBegun && changes.some(({ restoredData }) => restoredData === 'staged');
-}
-
-/** Returns false if the journal could not be renamed. @param shell Holds the lock. @throws as the shell does. */
-export async function closeJournal(shell: NodeShell): Promise<boolean> {
-  const rename = `mv --backup=numbered ${journalFile} ${journalFile}.abandoned && sync ${nodeFolder}`;
-  return (await shell.run(`[ ! -e ${journalFile} ] || { ${rename}; }`)).isSuccess;
-}
-
-// The loop of a repair: observe, take the next safe action, observe again, until the cluster is healthy or a person
-// must decide.
-
-/** What the loop needs from its surroundings. `Seen` is an observation with whatever `carryOut` requires. */
-export interface RepairWorld<Seen extends { readonly cluster: ObservedCluster }, Stop> {
-  observe(): Promise<Seen>;
-  /** Returns why the loop must end; undefined if the action has made all its changes. */
-  carryOut(seen: Seen, action: RepairAction): Promise<Stop | undefined>;
-  /** Gives the members time to settle. */
-  pause(): Promise<void>;
-  /** Returns false if a healthy cluster still shows traces of its trouble, which fade. */
-  isSettled(seen: Seen): boolean;
-}
-
-export interface Convergence<Seen, Stop> {
-  /** The actions that have made all their changes. */
-  readonly done: readonly RepairAction[];
-  /** The last observation. */
-  readonly seen: Seen;
-  /** An action here is one that nobody has confirmed. */
-  readonly end: NextStep | { readonly stop: Stop };
-}
-
-/** A member that has just started needs some seconds for its election, and its peers for their connections. */
-const maxObservations = 3;
-
-/**
- * Carries out only what a confirmed course covers, and each of its actions at most once.
- * @param first The observation from which the course was planned.
- * @throws what `world` throws.
- */
-export async function converge<Seen extends { readonly cluster: ObservedCluster }, Stop>(
-  course: RepairCourse,
-  first: Seen,
-  given: Decisions,
-  world: RepairWorld<Seen, Stop>,
-): Promise<Convergence<Seen, Stop>> {
-  const unused = [...course.actions];
-  const done: RepairAction[] = [];
-  let decisions = given;
-  let seen = first;
-  let observations = 1;
-  for (;;) {
-    const next = decideNextStep(seen.cluster, decisions);
-    const index = isAction(next) ? unused.findIndex(confirmed => isCoveredBy(confirmed, next)) : -1;
-    if (isAction(next) && index >= 0) {
-      unused.splice(index, 1);
-      const stop = await world.carryOut(seen, next);
-      if (stop !== undefined) {
-        return { done, seen, end: { stop } };
-      }
-      done.push(next);
-      decisions = omitUsedDecisions(decisions, next);
-      observations = 0;
-    } else if (
-      observations >= maxObservations ||
-      (next === 'healthy' ? world.isSettled(seen) : isForeseen(course, next))
-    ) {
-      return { done, seen, end: next };
-    } else {
-      await world.pause();
-    }
-    seen = await world.observe();
-    observations++;
-  }
-}
-
-function isForeseen({ end }: RepairCourse, next: RepairAction | RepairRefusal): boolean {
-  return end !== 'healthy' && !isAction(next) && next.reason === end.reason;
 }

@@ -4,7 +4,8 @@ import type { ChainPart, UsedParts } from './backupParts';
 import type { JoinedLog } from './internal/rebuild/joinedLog';
 import type { SideAccount } from './internal/rebuild/sideState';
 import type { DatabaseFile } from './internal/rebuild/storedTree';
-import type { RevisionRange, SnapshotDescription } from './snapshotDescription';
+import type { RevisionRange } from './revisionRanges';
+import type { SnapshotDescription } from './snapshotDescription';
 
 /** Some keys, of which only the first are named if there are very many. */
 export interface KeyList {

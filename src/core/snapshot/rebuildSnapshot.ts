@@ -1,7 +1,7 @@
 import { type FileHandle, lstat, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
-import { checkReplaceable, partialPath, removeWithProcess } from '../base/ownFiles';
+import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, type OpenFile, openRegularFile, syncFolder } from '../base/regularFile';
 import { namingPath } from './internal/indexedStore';
 import type { KeyChoices } from './internal/rebuild/chooseKeys';

@@ -1,197 +1,26 @@
-/** Recognizes the formats of backups, and unpacks them. */
-
-import { type FileHandle, statfs } from 'node:fs/promises';
-import { pipeline, type Readable } from 'node:stream';
+/** Unpacks compressed backups, within limits. */
+import type { FileHandle } from 'node:fs/promises';
+import { statfs } from 'node:fs/promises';
+import type { Readable } from 'node:stream';
+import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import { Decompress } from 'fzstd';
 import xxhash from 'xxhash-wasm';
 import { joinBytes } from '../base/bytes';
 import { drain } from '../base/collections';
-import { yieldIfDue } from '../base/concurrency';
 import { EtcdscopeError, isEtcdscopeError } from '../base/errors';
-import { findUtf16, openRegularFile } from '../base/regularFile';
+import { yieldIfDue } from '../base/eventLoop';
+import { openRegularFile } from '../base/regularFile';
 import { blockHeaderBytes, readBlockHeader, readFrameHeader } from '../base/zstdHeaders';
-import { peekLzw, unpackLzw } from './internal/archive/lzwStream';
+import { ByteStream } from './byteStream';
+import type { FileFormat } from './fileFormat';
+import { formatBytes, formatOf } from './fileFormat';
+import { unpackLzw } from './internal/archive/lzwStream';
 import { notUnpacked } from './internal/archive/notUnpacked';
-
-/** Reads a stream in parts of any length. */
-export class ByteStream {
-  private readonly chunks: AsyncIterator<Uint8Array>;
-  private rest: Uint8Array = new Uint8Array(0);
-
-  constructor(source: AsyncIterable<Uint8Array>) {
-    this.chunks = source[Symbol.asyncIterator]();
-  }
-
-  /**
-   * Yields the next bytes in pieces.
-   * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `damaged` if the stream ends before.
-   */
-  async *pieces(bytes: number): AsyncGenerator<Uint8Array, void> {
-    let left = bytes;
-    while (left > 0) {
-      if (!(await this.hasMore())) {
-        throw notUnpacked('damaged');
-      }
-      const piece = this.rest.subarray(0, left);
-      this.rest = this.rest.subarray(piece.length);
-      left -= piece.length;
-      yield piece;
-    }
-  }
-
-  async hasMore(): Promise<boolean> {
-    while (this.rest.length === 0) {
-      const next = await this.chunks.next();
-      if (next.done) {
-        return false;
-      }
-      this.rest = next.value;
-    }
-    return true;
-  }
-
-  /** Returns the next bytes as one array. */
-  async take(bytes: number): Promise<Buffer> {
-    const pieces: Uint8Array[] = [];
-    for await (const piece of this.pieces(bytes)) {
-      pieces.push(piece);
-    }
-    return Buffer.from(joinBytes(pieces).buffer);
-  }
-}
-
-// Recognizes files by their first bytes, whatever their names: backups are packed, and wrong files are chosen, in many
-// ways.
-
-/** `increments` is an incremental backup of etcd-backup-restore, `log` a file of a write-ahead log. */
-export type FileFormat =
-  | 'database'
-  | 'gzip'
-  | 'zlib'
-  | 'lzw'
-  | 'zip'
-  | 'tar'
-  | 'increments'
-  | 'log'
-  | 'sqlite'
-  | 'zstd'
-  | 'xz'
-  | 'bzip2'
-  | 'lz4'
-  | '7z'
-  | 'encrypted'
-  | 'webPage'
-  | 'objects'
-  | 'utf16'
-  | 'zeros';
-
-/** The number of bytes that are enough for every format: the header of a tar archive. */
-export const formatBytes = 512;
-
-type Signature = readonly [format: FileFormat, at: number, bytes: string];
-
-const databaseMagic = '\xed\xda\x0c\xed';
-const databaseMagicAt = 16;
-const incrementsStart = /^\s*\[\s*\{\s*"etcdEvent"/;
-
-/** Bytes as Latin-1. Sources: the specification of each format; etcd-io/bbolt (`magic`). */
-const signatures: readonly Signature[] = [
-  // These come first: what they do not compress, they copy, so the signature of the content can be at its usual place.
-  ['gzip', 0, '\x1f\x8b'],
-  ['zip', 0, 'PK\x03\x04'],
-  ['zstd', 0, '\x28\xb5\x2f\xfd'],
-  ['xz', 0, '\xfd7zXZ\0'],
-  ['lz4', 0, '\x04\x22\x4d\x18'],
-  // What `lz4 -l` writes.
-  ['lz4', 0, '\x02\x21\x4c\x18'],
-  ['7z', 0, '7z\xbc\xaf\x27\x1c'],
-  ['database', databaseMagicAt, databaseMagic],
-  ['tar', 257, 'ustar'],
-  // The first record of a log is a checksum (type 4). Before it are its length, whose upper bytes are 0, and its
-  // padding.
-  ['log', 8, '\x08\x04\x10'],
-  ['sqlite', 0, 'SQLite format 3\0'],
-  ['bzip2', 0, 'BZh'],
-  ['encrypted', 0, 'age-encryption.org/'],
-  ['encrypted', 0, '-----BEGIN AGE ENCRYPTED'],
-  ['encrypted', 0, '-----BEGIN PGP MESSAGE'],
-  ['encrypted', 0, 'Salted__'],
-];
-
-const patterns: readonly (readonly [FileFormat, RegExp])[] = [
-  ['increments', incrementsStart],
-  ['webPage', /^\s*(?:<!doctype html|<html|<\?xml|<error>)/i],
-  ['objects', /^\s*(?:---\s*)?(?:apiVersion:|kind:|\{\s*"(?:apiVersion|kind)")/],
-];
-
-/** Returns undefined for a format that is not known here, which says nothing about the file. */
-export function formatOf(bytes: Uint8Array): FileFormat | undefined {
-  const head = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.length, formatBytes));
-  if (head.length >= skippableHeaderBytes && isSkippable(head)) {
-    // pzstd begins with such a frame. LZ4 has the same ones, so the next frame decides.
-    return formatOf(head.subarray(skippableHeaderBytes + head.readUInt32LE(4))) === 'lz4' ? 'lz4' : 'zstd';
-  }
-  const start = head.toString('latin1');
-  const [found] = signatures.find(([, at, text]) => start.startsWith(text, at)) ?? [];
-  if (found !== undefined) {
-    return found;
-  }
-  if (isLzwBackup(bytes)) {
-    return 'lzw';
-  }
-  if (findUtf16(bytes)) {
-    return 'utf16';
-  }
-  // RFC 1950, 2.2: method 8, a window of 32 KB, and a remainder.
-  if (start[0] === 'x' && start.length > 1 && (0x7800 + start.charCodeAt(1)) % 31 === 0) {
-    return 'zlib';
-  }
-  return start.length > 0 && /^\0+$/.test(start) ? 'zeros' : patterns.find(([, pattern]) => pattern.test(start))?.[0];
-}
-
-/** LZW has no signature, so only its content shows it. */
-function isLzwBackup(bytes: Uint8Array): boolean {
-  const content = Buffer.from(peekLzw(bytes.subarray(0, formatBytes))?.subarray(0, formatBytes) ?? []).toString(
-    'latin1',
-  );
-  return content.startsWith(databaseMagic, databaseMagicAt) || incrementsStart.test(content);
-}
-
-/** Returns the first bytes of a stream, enough for {@link formatOf}, and the stream from its beginning. */
-export async function withStart(
-  chunks: AsyncIterable<Uint8Array>,
-): Promise<{ readonly start: Uint8Array; readonly content: AsyncIterable<Uint8Array> }> {
-  const rest = chunks[Symbol.asyncIterator]();
-  const start: Uint8Array[] = [];
-  for (let length = 0; length < formatBytes; length += start.at(-1)?.length ?? 0) {
-    const next = await rest.next();
-    if (next.done) {
-      break;
-    }
-    start.push(next.value);
-  }
-  async function* content() {
-    yield* start;
-    yield* { [Symbol.asyncIterator]: () => rest };
-  }
-  return { start: joinBytes(start), content: content() };
-}
-
-const unsupportedFormats: ReadonlySet<unknown> = new Set<FileFormat>(['xz', 'bzip2', 'lz4', '7z', 'encrypted']);
-
-/** Returns true for a format that can contain an intact backup, but that only a different program opens. */
-export function isUnsupported(format: unknown): boolean {
-  return unsupportedFormats.has(format);
-}
-
-// Unpacks a file in the format Zstandard (RFC 8878, section 3.1), which Node.js 20 lacks.
+import { isSkippable } from './internal/archive/zstdStream';
 
 const frameMagic = 0xfd2fb528;
-/** Without its last four bits. Such a frame has no content. */
-const skippableMagic = 0x184d2a5;
-/** The magic number, and the length of the rest. */
-const skippableHeaderBytes = 8;
+
 const checksumBytes = 4;
 /** Bytes. `zstd -d` has the same limit by default. */
 const maxWindow = 128 * 1024 ** 2;
@@ -270,10 +99,6 @@ async function* splitFrame(
     const checksum = isLast && hasChecksum ? content.readUInt32LE(block.length) : undefined;
     yield { bytes: joinBytes([header, blockHeader, content]), isLast, checksum };
   }
-}
-
-function isSkippable(frame: Buffer): boolean {
-  return frame.readUInt32LE() >>> 4 === skippableMagic;
 }
 
 function unsupported(): EtcdscopeError {

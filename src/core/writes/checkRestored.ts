@@ -5,20 +5,21 @@
 
 import { emptyBytes } from '../base/bytes';
 import { batchesOf } from '../base/collections';
-import { yieldIfDue } from '../base/concurrency';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
+import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions, KeyValue } from '../base/keyValue';
-import type { EtcdReader } from '../etcd/etcdStore';
-import { readPastKeys } from '../keyspace/keyReads';
+import type { EtcdReader } from '../etcd/etcdReader';
 import { type KeyspaceReader, keysTogether } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
+import { readPastKeys } from '../keyspace/readKey';
 import { decodeValue } from '../kubernetes/decodeValue';
 import { isBeingDeleted, isJsonObject } from '../kubernetes/json';
 import { describeStoredKey, internalRecords } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { AppliedChange } from './applyChanges';
-import { readTogether, type ValueCodec } from './changePlan';
+import { readTogether } from './changePlan';
 import { type CheckOptions, type ExplainedLoss, lossCauses } from './internal/restoration/lossCauses';
+import type { ValueCodec } from './valueCodec';
 
 /** What to remember of a restored object until it is checked. */
 export interface RestoredKey {

@@ -1,46 +1,30 @@
-/** Plans the order and the changes in which objects are restored. */
-
-import { equalBytes } from '../base/bytes';
-import { type BatchLimits, batchesOf } from '../base/collections';
-import { yieldIfDue } from '../base/concurrency';
-import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
+/**
+ * Plans the order and the changes in which objects are restored.
+ *
+ * Writes many keys with former values, in the order and with the uids that Kubernetes requires.
+ */
+import type { BatchLimits } from '../base/collections';
+import { batchesOf } from '../base/collections';
+import type { EtcdscopeError } from '../base/errors';
+import { throwIfAborted, throwIfUnexpected } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd/etcdStore';
-import type { KeyDifference } from '../keyspace/compareKeyspaces';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
-import { decodeValue } from '../kubernetes/decodeValue';
-import { textAt } from '../kubernetes/json';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
-import type { EtcdPrefixes } from '../kubernetes/registryPath';
-import { type AppliedChange, type ApplyOptions, ignoringStatus, isAsShown } from './applyChanges';
-import { type DesiredKey, type PlannedChange, plainCodec, planChanges, type ValueCodec } from './changePlan';
+import type { AppliedChange, ApplyOptions } from './applyChanges';
+import type { DesiredKey, PlannedChange } from './changePlan';
+import { planChanges } from './changePlan';
+import { ignoringStatus, isAsShown } from './concurrentChanges';
 import { applyReturning } from './internal/restoration/applyReturning';
-import {
-  type ClaimedVolumes,
-  type ClaimFacts,
-  claimFacts,
-  emptiedClaims,
-  findVolumes,
-  type VolumeFacts,
-  volumeFacts,
-} from './internal/restoration/claimedVolumes';
-import { planReturn, type ReturningKey, type ReturnPlan } from './internal/restoration/planReturn';
-import { replaceUids, type UidReplacements, uidsIn } from './internal/restoration/replaceUids';
-import {
-  factsIn,
-  linksOf,
-  type ObjectLinks,
-  type ObjectSource,
-  type Returning,
-  readAtOnce,
-  readStates,
-  usableStates,
-  valueToWrite,
-  withLaterGeneration,
-} from './objectIdentities';
-
-// Writes many keys with former values, in the order and with the uids that Kubernetes requires.
+import type { ClaimedVolumes } from './internal/restoration/claimedVolumes';
+import type { ReturningKey, ReturnPlan } from './internal/restoration/planReturn';
+import { planReturn } from './internal/restoration/planReturn';
+import type { ObjectLinks } from './objectLinks';
+import { linksOf } from './objectLinks';
+import { readAtOnce, readStates, usableStates } from './usableStates';
+import type { ValueCodec } from './valueCodec';
+import { valueToWrite, withLaterGeneration } from './valueToWrite';
 
 /** A key to restore. */
 export interface FormerKey {
@@ -227,237 +211,4 @@ async function isExpected(
     return isAsShown({ ...target, revision }, current);
   }
   return (current?.modRevision ?? 0n) === expectedModRevision;
-}
-
-/**
- * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can
- * differ, those of the same owners and of the same claim, and whatever repeats them. Any other difference counts, also
- * that of a UUID in the data of a person.
- */
-export function areSameExceptUids(
-  key: Uint8Array,
-  left: Uint8Array,
-  right: Uint8Array,
-  etcdPrefixes: EtcdPrefixes,
-): boolean {
-  if (left.length !== right.length || placeOfStoredKey(key, etcdPrefixes) === undefined) {
-    return false;
-  }
-  const replaced = new Map<string, string>();
-  const others = uidsIn(right);
-  for (const [index, uid] of uidsIn(left)) {
-    const other = others.get(index);
-    if (other !== undefined && other !== uid) {
-      if ((replaced.get(uid) ?? other) !== other) {
-        return false;
-      }
-      replaced.set(uid, other);
-    }
-  }
-  return (
-    replaced.size > 0 &&
-    equalBytes(replaceUids(left, replaced), right) &&
-    [...expectedUids(key, left, right, etcdPrefixes)].filter(([uid, other]) => replaced.get(uid) === other).length ===
-      replaced.size
-  );
-}
-
-/** Returns the uids that a restoration replaces in an object, with the new ones. */
-function expectedUids(
-  key: Uint8Array,
-  left: Uint8Array,
-  right: Uint8Array,
-  etcdPrefixes: EtcdPrefixes,
-): ReadonlyMap<string, string> {
-  const former = linksOf(left);
-  const current = linksOf(right);
-  const expected = new Map<string, string>();
-  if (former.uid !== undefined && current.uid !== undefined) {
-    expected.set(former.uid, current.uid);
-  }
-  for (const [index, { uid, kind, name }] of former.owners.entries()) {
-    const owner = current.owners[index];
-    if (owner?.kind === kind && owner.name === name) {
-      expected.set(uid, owner.uid);
-    }
-  }
-  const claim = claimUid(key, left, etcdPrefixes);
-  const now = claimUid(key, right, etcdPrefixes);
-  if (claim !== undefined && now !== undefined) {
-    expected.set(claim, now);
-  }
-  return expected;
-}
-
-function claimUid(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
-  if (placeOfStoredKey(key, etcdPrefixes)?.described.resource !== 'persistentvolumes') {
-    return undefined;
-  }
-  return textAt(decodeValue(key, value).object, 'spec', 'claimRef', 'uid');
-}
-
-/**
- * A side of a comparison, and the revision at which it was read. An encrypted object is encrypted again if its owner
- * has a new uid.
- */
-export interface ComparedState extends ObjectSource {
-  readonly revision: bigint;
-}
-
-/**
- * Returns which changed keys have the same object on both sides, except for its uids. Reads only those that were
- * created again.
- * @throws {EtcdscopeError} whatever the readers throw.
- */
-export async function sameExceptUids(
-  left: ComparedState,
-  right: ComparedState,
-  differences: readonly KeyDifference[],
-  options: CallOptions = {},
-): Promise<ReadonlySet<KeyDifference>> {
-  const candidates = differences.filter(
-    each =>
-      each.kind === 'changed' &&
-      !each.isValueMissing &&
-      each.left?.createRevision !== each.right?.createRevision &&
-      placeOfStoredKey(each.key, left.reader.etcdPrefixes) !== undefined,
-  );
-  const read = ({ reader, revision }: ComparedState) =>
-    readStates(
-      reader,
-      candidates.map(({ key }) => ({ key, revision })),
-      options,
-    );
-  const [lefts, rights] = await Promise.all([read(left), read(right)]);
-  const same = new Set<KeyDifference>();
-  for (const [index, candidate] of candidates.entries()) {
-    await yieldIfDue();
-    const one = lefts[index];
-    const other = rights[index];
-    if (one && other && one !== 'compacted' && other !== 'compacted') {
-      const { key } = candidate;
-      const former = await left.codec.plaintextOf(key, one.value);
-      if (areSameExceptUids(key, former, await right.codec.plaintextOf(key, other.value), left.reader.etcdPrefixes)) {
-        same.add(candidate);
-      }
-    }
-  }
-  return same;
-}
-
-interface ReturningItem {
-  readonly change: PlannedChange;
-  /**
-   * True if it overwrites an object that has returned without its owners, so that it must not be written before them.
-   */
-  readonly isUnfinished?: boolean | undefined;
-}
-
-export interface ReturningChanges<T> {
-  /**
-   * In the order in which they must be written, without the objects that Kubernetes creates again itself, or would not
-   * keep.
-   */
-  readonly changes: readonly T[];
-  /** The omitted ones: see `ReturnPlan`. */
-  readonly recreated: readonly Uint8Array[];
-  readonly ownerless: readonly Uint8Array[];
-  /** Claims that return without their volumes, and get new, empty ones. */
-  readonly emptied: readonly Uint8Array[];
-  /** The new uids by the former ones. */
-  readonly uids: ReadonlyMap<string, string>;
-  /** See `ChangePlan`. */
-  readonly groupOf: (change: PlannedChange) => unknown;
-}
-
-/**
- * Adapts changes that create deleted objects of Kubernetes again, so that controllers keep them. All other changes stay
- * as they are, and come first.
- * @throws {EtcdscopeError} whatever the reader and the codec throw.
- */
-export async function returningChanges<T extends ReturningItem>(
-  target: KeyspaceReader,
-  items: readonly T[],
-  { codec = plainCodec, ...options }: CallOptions & { readonly codec?: ValueCodec | undefined } = {},
-): Promise<ReturningChanges<T>> {
-  const returning: { key: Uint8Array; links: ObjectLinks; exists: boolean; item: T }[] = [];
-  const others: T[] = [];
-  for (const item of items) {
-    await yieldIfDue();
-    const { key, before, value, movedFrom } = item.change;
-    // An object that is being deleted is replaced by its former state, and keeps its uid.
-    if (
-      (before && !item.isUnfinished && !linksOf(before.value).isTerminating) ||
-      !value ||
-      movedFrom ||
-      !placeOfStoredKey(key, target.etcdPrefixes)
-    ) {
-      others.push(item);
-    } else {
-      const plaintext = await codec.plaintextOf(key, value);
-      const links = { ...linksOf(plaintext), isEncrypted: plaintext !== value };
-      returning.push({ key, links, exists: before !== undefined, item });
-    }
-  }
-  const { parts, uids, recreated, ownerless } = await planReturn(target, returning, options);
-  const claims = await claimsAmong(
-    { reader: target, codec },
-    parts.flat().map(({ key, exists, item }) => ({ key, exists, value: item.change.value as Uint8Array })),
-    options,
-  );
-  const groups = new Map<PlannedChange, number>();
-  const changes: T[] = [];
-  for (const [index, part] of parts.entries()) {
-    for (const { key, item } of part) {
-      const state = { key, value: item.change.value as Uint8Array };
-      const value = await valueToWrite(codec, state, { uids, binding: claims.bindings.get(keyText(key)) });
-      const change = { ...item.change, value };
-      groups.set(change, index);
-      changes.push({ ...item, change });
-    }
-  }
-  return {
-    changes: [...others, ...changes],
-    recreated: recreated.map(({ key }) => key),
-    ownerless: ownerless.map(({ key }) => key),
-    emptied: emptiedClaims(claims),
-    uids,
-    groupOf: change => groups.get(change),
-  };
-}
-
-/** Compares the claims among some states with the volumes that they had. */
-async function claimsAmong(
-  target: ObjectSource,
-  states: readonly (Pick<KeyValue, 'key' | 'value'> & { readonly exists: boolean })[],
-  options: CallOptions,
-): Promise<ClaimedVolumes> {
-  const claims: Returning<ClaimFacts>[] = [];
-  const volumes: Returning<VolumeFacts>[] = [];
-  for (const state of states) {
-    const place = placeOfStoredKey(state.key, target.reader.etcdPrefixes);
-    const returning = { key: state.key, exists: state.exists };
-    if (place?.described.resource === 'persistentvolumeclaims') {
-      const facts = await factsIn(target, state, claimFacts);
-      if (facts) {
-        claims.push({ ...returning, place, facts });
-      }
-    } else if (place?.described.resource === 'persistentvolumes') {
-      const facts = await factsIn(target, state, volumeFacts);
-      if (facts) {
-        volumes.push({ ...returning, place, facts });
-      }
-    }
-  }
-  return findVolumes(target, claims, volumes, options);
-}
-
-/** Returns a change of objects whose uids are different now. */
-export function changeWithUids(change: PlannedChange, uids: UidReplacements): PlannedChange {
-  const { before, value } = change;
-  return {
-    ...change,
-    ...(before && { before: { ...before, value: replaceUids(before.value, uids) } }),
-    ...(value && { value: replaceUids(value, uids) }),
-  };
 }

@@ -1,38 +1,34 @@
-/** Plans a deletion, and undoes a change. */
+/** Undoes a change. */
 
 import { equalBytes, hexFromBytes } from '../base/bytes';
-import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
-import { type CallOptions, type KeyValue, prefixRange } from '../base/keyValue';
+import type { EtcdscopeError } from '../base/errors';
+import { hasCode, isEtcdscopeError } from '../base/errors';
+import { prefixRange } from '../base/keyRange';
+import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd/etcdStore';
-import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { walkValues } from '../keyspace/walkKeys';
+import { walkValues } from '../keyspace/walkValues';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
-import {
-  type AppliedChange,
-  applyChanges,
-  type ChangeReport,
-  checkHistory,
-  isSpared,
-  type KnownState,
-  type SparedKeys,
-  settleChanges,
-} from './applyChanges';
-import { FormerStates } from './changeJournal';
-import {
-  type ChangePlan,
-  type PlannedChange,
-  plainCodec,
-  planChanges,
-  type ValueCodec,
-  withoutValue,
-} from './changePlan';
+import type { AppliedChange, ChangeReport } from './applyChanges';
+import { applyChanges } from './applyChanges';
+import type { ChangePlan, PlannedChange } from './changePlan';
+import { planChanges } from './changePlan';
+import { FormerStates } from './formerStates';
 import { applyReturning } from './internal/restoration/applyReturning';
 import { emptiedClaims } from './internal/restoration/claimedVolumes';
 import { replaceUids } from './internal/restoration/replaceUids';
 import { ownsClaims, takenClaims } from './internal/restoration/takenClaims';
 import { undoingFields } from './internal/undoFields';
-import { carryOutRestoration, changeWithUids, type FormerKey, planRestoration, returningChanges } from './restoration';
+import type { KnownState } from './knownStates';
+import { checkHistory } from './knownStates';
+import type { FormerKey } from './restoration';
+import { carryOutRestoration, planRestoration } from './restoration';
 import { findObstacles } from './restoreObstacles';
+import { changeWithUids, returningChanges } from './returningChanges';
+import { settleChanges } from './settleChanges';
+import type { SparedKeys } from './sparedKeys';
+import { isSpared } from './sparedKeys';
+import type { ValueCodec } from './valueCodec';
+import { plainCodec } from './valueCodec';
 
 /**
  * Returns the plan that takes back what was done, except for keys whose former value was not kept. It overwrites
@@ -379,44 +375,4 @@ function goneOf(gone: number): Pick<UndoResult, 'gone'> {
 
 function conflictOf(firstConflict: Uint8Array | undefined): Pick<UndoResult, 'firstConflict'> {
   return firstConflict ? { firstConflict } : {};
-}
-
-export interface DeletionLimits {
-  readonly maxKeys: number;
-  /**
-   * The maximum size of all values together. Beyond it, the plan has none of them, and only history can undo the
-   * deletion.
-   */
-  readonly maxValueBytes: number;
-}
-
-/**
- * Plans the deletion of all keys with one of some prefixes. Returns undefined if there are too many.
- * @throws any error of the reader; `cancelled`.
- */
-export async function planDeletion(
-  reader: KeyspaceReader,
-  prefixes: readonly Uint8Array[],
-  { maxKeys, maxValueBytes }: DeletionLimits,
-  { signal }: CallOptions = {},
-): Promise<ChangePlan | undefined> {
-  for (const keysOnly of maxValueBytes > 0 ? [false, true] : [true]) {
-    const found: KeyValue[] = [];
-    let bytes = 0;
-    for await (const { keyValues, total } of walkValues(reader, prefixes, { keysOnly, signal })) {
-      if (total > maxKeys) {
-        return undefined;
-      }
-      found.push(...keyValues);
-      bytes = keyValues.reduce((sum, { value }) => sum + value.length, bytes);
-      if (bytes > maxValueBytes) {
-        break;
-      }
-    }
-    if (bytes <= maxValueBytes) {
-      const states = keysOnly ? found.map(withoutValue) : found;
-      return { unchanged: 0, changes: states.map(before => ({ key: before.key, lease: before.lease, before })) };
-    }
-  }
-  return undefined;
 }

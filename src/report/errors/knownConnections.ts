@@ -1,5 +1,5 @@
 import type { EtcdscopeError } from '../../core/base/errors';
-import { listRoutes } from '../../core/base/locations';
+import { listRoutes } from '../../core/base/routeName';
 import type { ReadableKeyspace, WritableKeys } from '../../core/keyspace/readableKeyspace';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type ConnectionConfiguration, sshHosts } from '../connectionConfiguration';

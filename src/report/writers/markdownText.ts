@@ -4,7 +4,7 @@
  * (backslash escapes, code spans, fenced code), GitHub Flavored Markdown (tables, and bare addresses that become
  * links).
  */
-import { visible } from '../../core/base/safeText';
+import { visible } from '../../core/base/visibleText';
 import { shortened } from '../messageText';
 
 /**

@@ -1,5 +1,5 @@
 import { presentItems } from '../../core/base/collections';
-import { visible } from '../../core/base/safeText';
+import { visible } from '../../core/base/visibleText';
 import type { Button } from '../buttons';
 import { escapedHtml } from '../messageText';
 import type { AnyReport, Prose, ReportFinding, ReportSection, ReportTable } from '../reportView';

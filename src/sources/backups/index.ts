@@ -10,7 +10,7 @@ import { examineBackup } from '../../capabilities/backups/check/examineBackup';
 import { judgeFailure } from '../../capabilities/backups/check/judgeFailure';
 import { readOwnPki } from '../../capabilities/backups/check/savedPki';
 import { snapshotSource } from '../../capabilities/source';
-import { pipeName } from '../../core/base/locations';
+import { pipeName } from '../../core/base/remotePath';
 import { readFormat } from '../../core/snapshot/unpacking';
 import { closeFile, openSnapshotFile, withPath } from '../files/openFile';
 import { temporaryParent } from '../files/temporaryFolder';

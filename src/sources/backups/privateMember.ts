@@ -12,11 +12,12 @@ import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
-import { noteProcess } from '../../core/base/ownFiles';
+import { findProgram, foldersOnPath } from '../../core/base/findProgram';
+import { noteProcess } from '../../core/base/ownFolders';
 import { canAccess, fullPath } from '../../core/base/regularFile';
-import { findProgram, foldersOnPath } from '../../core/base/thisMachine';
-import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
-import { databaseSize, isOlderRelease } from '../../core/snapshot/snapshotDescription';
+import { isOlderRelease } from '../../core/snapshot/snapshotDescription';
+import { databaseSize } from '../../core/snapshot/snapshotDigest';
+import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { maxSocketPath } from '../tunnels/tunnelPrograms';
 

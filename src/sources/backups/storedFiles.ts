@@ -7,7 +7,6 @@ import { pipeline } from 'node:stream/promises';
 import type { BackupStorage } from '../../capabilities/backups/check/backupAccess';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/locations';
 import {
   createPrivateFile,
   fullPath,
@@ -15,16 +14,12 @@ import {
   readRegularFile,
   statRegularFile,
 } from '../../core/base/regularFile';
-import { singleQuoted } from '../../core/base/safeText';
-import {
-  chooseParts,
-  headBytes,
-  isListedIncrement,
-  listParts,
-  parsePart,
-  type StoredFile,
-} from '../../core/snapshot/backupParts';
-import { ByteStream, limited, requireSpace, unpackError } from '../../core/snapshot/unpacking';
+import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/remotePath';
+import { singleQuoted } from '../../core/base/shellQuoting';
+import { chooseParts, listParts, parsePart } from '../../core/snapshot/backupParts';
+import { headBytes, isListedIncrement, type StoredFile } from '../../core/snapshot/backupRows';
+import { ByteStream } from '../../core/snapshot/byteStream';
+import { limited, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
 import { openRootShell } from '../tunnels/rootShell';

@@ -3,11 +3,12 @@
 import { getOrCreate } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { fullPath } from '../../core/base/regularFile';
+import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
 import { parseInitialCluster } from '../../core/diagnosis/knownMember';
-import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
-import type { TlsOptions } from '../../core/etcd/clusterTypes';
-import { advertisedAddress, parseEndpoints } from '../../core/etcd/endpoint';
+import { advertisedAddress } from '../../core/etcd/advertisedAddress';
+import { parseEndpoints } from '../../core/etcd/endpoint';
+import type { TlsOptions } from '../../core/etcd/tlsOptions';
 import { distributions } from '../../core/nodes/distributions';
 import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';

@@ -2,12 +2,12 @@
  * Compares the data of members that were asked through separate connections, in the same way as a health check does.
  */
 
-import { isSeparate } from '../../core/diagnosis/clusterPicture';
 import { chooseMainAnswer, type LiveAnswer } from '../../core/diagnosis/liveAnswer';
-import type { EtcdReader } from '../../core/etcd/etcdStore';
-import { type ComparisonOptions, findRevisionGap, hashMembers } from '../../core/health/collectMembers';
+import { isSeparate } from '../../core/diagnosis/membership';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
+import { Deadline } from '../../core/health/deadline';
+import { type ComparisonOptions, findRevisionGap, hashMembers } from '../../core/health/hashMembers';
 import { settleAsFact } from '../../core/health/healthFacts';
-import { Deadline } from '../../core/health/memberState';
 
 export interface AnsweringMember {
   /** Has one endpoint. */

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { presentItems } from '../../core/base/collections';
 import { throwUnless } from '../../core/base/errors';
-import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
+import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
 import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/tunnelPrograms';

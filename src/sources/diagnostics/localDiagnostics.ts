@@ -8,10 +8,12 @@ import { pipeline as pipeTo } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { drain } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
-import { createPrivateFile, findUtf16, fullPath, openRegularFile, streamAsUtf8 } from '../../core/base/regularFile';
-import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
-import { archiveEntries } from '../../core/snapshot/findDatabase';
-import { formatOf, limited, readFormat, requireSpace, unpackError, withStart } from '../../core/snapshot/unpacking';
+import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
+import { findUtf16, streamAsUtf8 } from '../../core/base/textFile';
+import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
+import { archiveEntries } from '../../core/snapshot/archiveEntries';
+import { formatOf, withStart } from '../../core/snapshot/fileFormat';
+import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 
 export interface LocalOptions {

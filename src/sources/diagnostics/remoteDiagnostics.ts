@@ -1,8 +1,8 @@
 /** Fetches the logs of Pods, and what ports say without credentials. */
 
 import { throwUnless } from '../../core/base/errors';
-import type { DiagnosticFile } from '../../core/diagnosis/liveAnswer';
-import { probePort } from '../../core/diagnosis/liveAnswer';
+import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
+import { probePort } from '../../core/diagnosis/probePort';
 import { settleAsFact } from '../../core/health/healthFacts';
 import { maxLogLines } from '../nodes/probeScript';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
@@ -70,7 +70,7 @@ async function guessPeerUrl(clientUrl: string, signal: AbortSignal): Promise<str
   if (url.startsWith('https:')) {
     return url;
   }
-  const { detectTls } = await import('../../core/etcd/openEtcd');
+  const { detectTls } = await import('../../core/etcd/detectTls');
   const address = url.slice('http://'.length);
   const { value: isSecure } = await settleAsFact(detectTls(address, { timeoutMilliseconds: maxDetection, signal }));
   return isSecure ? `https://${address}` : url;

@@ -7,7 +7,7 @@
 import type { SrvRecord } from 'node:dns';
 import { Resolver } from 'node:dns/promises';
 import * as l10n from '@vscode/l10n';
-import { onAbort } from '../../core/base/concurrency';
+import { onAbort } from '../../core/base/abortSignals';
 import { throwIfAborted } from '../../core/base/errors';
 import { shortened } from '../../report/messageText';
 import { type GivenSetting, SettingError } from './givenSettings';

@@ -4,7 +4,7 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { socketPathOf } from '../../core/base/locations';
+import { socketPathOf } from '../../core/base/localAddresses';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { parseEndpoint, type Scheme, splitEndpoints, usesTls } from '../settings/endpointInput';

@@ -1,10 +1,10 @@
 import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
-import { removeLeftFolders } from '../../core/base/ownFiles';
+import { removeLeftFolders } from '../../core/base/ownFolders';
 import { findStore, parsePart } from '../../core/snapshot/backupParts';
-import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
 import { openSnapshot, type SnapshotOptions } from '../../core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/unpacking';
 import { type FileOpening, stepProgress } from './fileOpening';
 import { unpackStore } from './openStore';

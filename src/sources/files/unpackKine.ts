@@ -2,7 +2,7 @@ import { realpath, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import { makeOwnFolder } from '../../core/base/ownFiles';
+import { makeOwnFolder } from '../../core/base/ownFolders';
 import {
   createPrivateFile,
   fileVersion,

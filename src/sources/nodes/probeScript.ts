@@ -5,8 +5,9 @@
  */
 
 import { allDistributions, collectFromDistributions } from '../../core/nodes/distributions';
-import { defineFindOwner, defineIsTrusted, lockFile } from '../../core/nodes/driver';
-import { journalFile } from '../../core/repair/repairPlan';
+import { lockFile } from '../../core/nodes/nodePaths';
+import { defineFindOwner, defineIsTrusted } from '../../core/nodes/ownership';
+import { journalFile } from '../../core/repair/earlierRepair';
 import { settingsFilter } from './settingsFilter';
 
 /** `outline` reads no file and uses no sudo. `profile` has all that a `NodeProfile` requires. */

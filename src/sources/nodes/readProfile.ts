@@ -1,24 +1,13 @@
 /** Turns the output of the probe into a `NodeProfile`. */
 
+import { isSignedBy, readCertificates } from '../../core/diagnosis/certificateFile';
 import { second } from '../../core/diagnosis/evidence';
-import {
-  findHostPath,
-  flagsIn,
-  isLiteral,
-  isSignedBy,
-  readCertificates,
-  readManifest,
-  readSettings,
-} from '../../core/diagnosis/memberFiles';
-import { type Layout, usualDataDirectory } from '../../core/nodes/driver';
-import type {
-  ClientFiles,
-  Flags,
-  Launcher,
-  NodeCertificate,
-  NodeDatabase,
-  NodeProfile,
-} from '../../core/nodes/nodeProfile';
+import { flagsIn, isLiteral, readSettings } from '../../core/diagnosis/settingsFile';
+import { findHostPath, readManifest } from '../../core/diagnosis/staticPodManifest';
+import type { Layout } from '../../core/nodes/distributionLayout';
+import { usualDataDirectory } from '../../core/nodes/nodePaths';
+import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '../../core/nodes/nodeProfile';
+import type { ClientFiles } from '../../core/nodes/nodeSetup';
 import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
 import type { ProbeOutput, ProbePart } from './runProbe';
 

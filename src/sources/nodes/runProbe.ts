@@ -2,7 +2,7 @@
 
 import { execFile } from 'node:child_process';
 import { EtcdscopeError } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/safeText';
+import { singleQuoted } from '../../core/base/shellQuoting';
 import type { SudoRefusal } from '../../report/errors/texts/tunnelTexts';
 import { createMark } from '../tunnels/hostShell';
 import { openRootShell } from '../tunnels/rootShell';

@@ -3,10 +3,10 @@
 import { networkInterfaces } from 'node:os';
 import { LRUCache } from 'lru-cache';
 import { isOutage, throwIfUnexpected } from '../../core/base/errors';
-import { isLoopback } from '../../core/base/thisMachine';
-import type { ClusterMember } from '../../core/etcd/clusterTypes';
+import { isLoopback } from '../../core/base/localAddresses';
 import { parseEndpoints } from '../../core/etcd/endpoint';
-import type { EtcdReader } from '../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
+import type { ClusterMember } from '../../core/etcd/memberStatus';
 import { type ConnectionAddress, describeAddress, sshHosts } from '../../report/connectionConfiguration';
 import { lookUpHost } from './lookUpHost';
 

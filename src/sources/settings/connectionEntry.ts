@@ -1,7 +1,7 @@
 import { isAbsolute } from 'node:path';
 import { parseMaxAge } from '../../capabilities/backups/check/maxAge';
 import { isRecord } from '../../core/base/collections';
-import { parseRemotePath } from '../../core/base/locations';
+import { parseRemotePath } from '../../core/base/remotePath';
 import {
   type ConnectionColor,
   type ConnectionConfiguration,

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { type ParseError, parse } from 'jsonc-parser';
 import { isRecord } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
-import { readTextFile, statRegularFile } from '../../core/base/regularFile';
+import { statRegularFile } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { parseConnections } from './parseConnections';
 

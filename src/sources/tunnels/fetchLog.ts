@@ -1,7 +1,7 @@
 /** Copies the write-ahead log of a member through ssh, with commands that only read. */
 
-import { replacePrivateFile } from '../../core/base/ownFiles';
-import { shellWord } from '../../core/base/safeText';
+import { replacePrivateFile } from '../../core/base/partialFiles';
+import { shellWord } from '../../core/base/shellQuoting';
 import { collectFromDistributions } from '../../core/nodes/distributions';
 import { openRootShell, rootError } from './rootShell';
 import { type ProgramTools, programError } from './tunnelPrograms';

@@ -1,7 +1,7 @@
 /** Finds the etcd of a control plane node, and reads its certificates there. */
 
 import { posix } from 'node:path';
-import { shellWord, singleQuoted } from '../../core/base/safeText';
+import { shellWord, singleQuoted } from '../../core/base/shellQuoting';
 import { allDistributions } from '../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { mayExist } from '../nodes/probeScript';

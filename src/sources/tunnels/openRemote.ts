@@ -3,7 +3,7 @@
  */
 
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Transport } from '../../core/etcd/endpoint';
+import type { Transport } from '../../core/etcd/transport';
 import { type ConnectionConfiguration, sshHosts } from '../../report/connectionConfiguration';
 import type { OpenedCluster } from '../openedConnection';
 import { type PodApprover, readThroughPod } from './certificatePod';

@@ -6,7 +6,7 @@
 import { getOrCreate } from '../../core/base/collections';
 import { Limiter } from '../../core/base/concurrency';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../core/base/errors';
-import { singleQuoted } from '../../core/base/safeText';
+import { singleQuoted } from '../../core/base/shellQuoting';
 import type { SudoRefusal, TunnelReason } from '../../report/errors/texts/tunnelTexts';
 import { oneQuestion } from './askpass';
 import { HostShell } from './hostShell';

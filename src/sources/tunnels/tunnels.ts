@@ -5,7 +5,8 @@
 
 import { getOrCreate } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import type { Endpoint, LocalAddress, Route, Transport } from '../../core/etcd/endpoint';
+import type { Endpoint } from '../../core/etcd/endpoint';
+import type { LocalAddress, Route, Transport } from '../../core/etcd/transport';
 import { type Destination, maxStartMilliseconds, programError } from './tunnelPrograms';
 
 export interface ForwardListener {

@@ -8,7 +8,7 @@
 import { win32 } from 'node:path';
 import { textFromBytes } from '../../core/base/bytes';
 import { presentItems } from '../../core/base/collections';
-import { visible } from '../../core/base/safeText';
+import { visible } from '../../core/base/visibleText';
 import { etcdctlStart, type ReachedBy } from '../../report/etcdctlCommand';
 
 /** `bash` includes zsh. `posix` is any other shell with `printf`, such as fish. */

@@ -1,4 +1,4 @@
-import { removeOwnFolder } from '../../core/base/ownFiles';
+import { removeOwnFolder } from '../../core/base/ownFolders';
 import { makeTemporaryFolder, type TemporaryFolder } from '../../sources/files/temporaryFolder';
 import { startGuard } from '../../sources/tunnels/tunnelPrograms';
 

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { noteProcess } from '../../core/base/ownFiles';
-import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
+import { noteProcess } from '../../core/base/ownFolders';
+import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { type EtcdPrograms, findEtcdPrograms, restorePrivateMember } from '../../sources/backups/privateMember';

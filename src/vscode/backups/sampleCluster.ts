@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { brotliDecompress, gzip } from 'node:zlib';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { replacePrivateFile } from '../../core/base/ownFiles';
+import { replacePrivateFile } from '../../core/base/partialFiles';
 import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
 import { commands } from '../../manifest/commands';
 import { sampleFiles, views } from '../../manifest/ids';

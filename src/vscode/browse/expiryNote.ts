@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { readKey } from '../../core/keyspace/keyReads';
+import { readKey } from '../../core/keyspace/readKey';
 import { durationText } from '../../report/messageText';
 import { liveStore } from '../shared/connections/connectedSource';
 import { isKine } from '../shared/connections/connection';

@@ -4,7 +4,8 @@
  */
 
 import { getOrCreate } from '../../core/base/collections';
-import { type Disposable, DisposableStore, Emitter } from '../../core/base/disposable';
+import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { Connection, Connections } from '../shared/connections/connection';

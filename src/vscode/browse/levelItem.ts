@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { detailSentences, detailTexts } from '../../capabilities/keys/shared/objectDetailTexts';
 import { presentItems } from '../../core/base/collections';
-import { maxDocumentKey } from '../../core/keyspace/keyText';
+import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { commands } from '../../manifest/commands';
 import { shortenedKey } from '../../report/keyInput';

@@ -2,15 +2,11 @@
 
 import { emptyBytes } from '../../core/base/bytes';
 import type { CallOptions } from '../../core/base/keyValue';
-import { childOfKey, chooseLevel, type LevelCursor } from '../../core/keyspace/keyReads';
-import type { KeyspaceReader, Span } from '../../core/keyspace/keyspaceReader';
-import {
-  type LevelPage,
-  listLevel,
-  listPageBefore,
-  type PageBefore,
-  startOfPageBefore,
-} from '../../core/keyspace/listLevel';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { childOfKey, chooseLevel, type LevelCursor } from '../../core/keyspace/levelChild';
+import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
+import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/keyspace/pageBefore';
+import type { Span } from '../../core/keyspace/spans';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, usualDirectories } from '../../core/kubernetes/registryPath';
 import type { AdjacentPage } from './adjacentPages';

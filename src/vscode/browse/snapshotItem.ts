@@ -5,7 +5,7 @@ import type { Corruption, FileChange, Source } from '../../capabilities/source';
 import { sourceGaps } from '../../capabilities/sourceGaps';
 import { presentItems } from '../../core/base/collections';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
-import type { SnapshotStore } from '../../core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import type { WriteAheadLog } from '../../core/snapshot/writeAheadLog';
 import { failureSentence } from '../../report/errors/errorSentences';
 import { numberText } from '../../report/messageText';

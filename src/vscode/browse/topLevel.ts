@@ -1,21 +1,18 @@
 import { compareBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
-import { type CallOptions, nextKey, prefixRange } from '../../core/base/keyValue';
+import { nextKey, prefixRange } from '../../core/base/keyRange';
+import type { CallOptions } from '../../core/base/keyValue';
 import {
   type Delimiters,
   delimiterAtEnd,
   delimitersFrom,
   parentOf,
   withoutDelimiter,
-} from '../../core/keyspace/keyPattern';
-import type { LevelChild, LevelCursor } from '../../core/keyspace/keyReads';
-import {
-  type KeyspaceReader,
-  maxRangesTogether,
-  type Span,
-  sharedPrefixLength,
-} from '../../core/keyspace/keyspaceReader';
+} from '../../core/keyspace/delimiters';
+import { type KeyspaceReader, maxRangesTogether } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
+import type { LevelChild, LevelCursor } from '../../core/keyspace/levelChild';
 import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
+import { type Span, sharedPrefixLength } from '../../core/keyspace/spans';
 import { compactDirectories } from './compactDirectories';
 
 export interface TopLevelOptions extends CallOptions {

@@ -8,9 +8,9 @@ import type { ObjectDetails } from '../../capabilities/keys/shared/objectDetails
 import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
 import { firstNotBefore } from '../../core/base/collections';
 import type { EtcdscopeError } from '../../core/base/errors';
-import type { KeyRange } from '../../core/base/keyValue';
-import type { LevelCursor } from '../../core/keyspace/keyReads';
+import type { KeyRange } from '../../core/base/keyRange';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { LevelCursor } from '../../core/keyspace/levelChild';
 import type { LevelPage } from '../../core/keyspace/listLevel';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
 

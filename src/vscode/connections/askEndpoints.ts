@@ -139,7 +139,7 @@ function writtenSchemes(parts: readonly string[]): readonly string[] {
  * be sent unencrypted.
  */
 async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefined> {
-  const { detectTls } = await import('../../core/etcd/openEtcd');
+  const { detectTls } = await import('../../core/etcd/detectTls');
   const answers = await Promise.all(
     parts.slice(0, maxProbed).map(part => detectTls(part, { timeoutMilliseconds: detectionTimeout })),
   );

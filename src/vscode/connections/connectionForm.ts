@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { presentItems } from '../../core/base/collections';
-import type { EncryptionPolicy } from '../../core/encryption/auditReport';
+import type { EncryptionPolicy } from '../../core/encryption/encryptionPolicy';
 import { placeOf } from '../../report/connectionConfiguration';
 import { usesTls } from '../../sources/settings/endpointInput';
 import type { ProgramTools } from '../../sources/tunnels/tunnelPrograms';

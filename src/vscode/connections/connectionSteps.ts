@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { EtcdscopeError } from '../../core/base/errors';
-import { isUnencrypted } from '../../core/base/thisMachine';
+import { isUnencrypted } from '../../core/base/localAddresses';
 import { sshHosts } from '../../report/connectionConfiguration';
 import { errorSummary } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';

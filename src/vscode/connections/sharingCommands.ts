@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isRecord, presentItems } from '../../core/base/collections';
-import { readTextFile } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import { views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { numberText, shortened } from '../../report/messageText';

@@ -3,7 +3,7 @@ import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
 import { collectMembers } from '../../core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '../../core/health/healthFacts';
-import { hasSharedEndpoint } from '../../core/health/memberState';
+import { hasSharedEndpoint } from '../../core/health/quorum';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';

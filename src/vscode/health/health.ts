@@ -14,9 +14,10 @@ import {
   recountedAudit,
   type Wording,
 } from '../../capabilities/health';
-import { DisposableOwner, Emitter } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
+import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';
-import type { HealthReport } from '../../core/health/checkHealth';
+import type { HealthReport } from '../../core/health/healthReport';
 import { placeOf } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';

@@ -1,6 +1,6 @@
 import type { HealthOutcome } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
-import { Emitter } from '../../core/base/disposable';
+import { Emitter } from '../../core/base/emitter';
 import { throwIfAborted } from '../../core/base/errors';
 
 /** With `members`, the facts about keys are those of the check before. */

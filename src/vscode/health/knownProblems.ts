@@ -1,7 +1,7 @@
 import type { HealthOutcome } from '../../capabilities/health';
-import type { CheckId } from '../../core/health/checkHealth';
-import { alwaysThreatensService, isAboutExposure } from '../../core/health/checkHealth';
 import type { CheckStatus } from '../../core/health/checkResult';
+import { alwaysThreatensService, isAboutExposure } from '../../core/health/checkTraits';
+import type { CheckId } from '../../core/health/healthReport';
 
 type Statuses = ReadonlyMap<CheckId, CheckStatus>;
 

@@ -2,7 +2,7 @@ import type { ClusterKnowledge } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { collectMembers } from '../../core/health/collectMembers';
-import { conditionOf } from '../../core/health/memberState';
+import { conditionOf } from '../../core/health/quorum';
 import { Poller } from '../shared/connections/poller';
 import type { Services } from '../shared/services';
 

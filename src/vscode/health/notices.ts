@@ -9,9 +9,9 @@ import {
   type Wording,
 } from '../../capabilities/health';
 import { presentItems } from '../../core/base/collections';
-import type { CheckId } from '../../core/health/checkHealth';
-import { isAboutExposure } from '../../core/health/checkHealth';
-import { defaultThresholds } from '../../core/health/checkResult';
+import { isAboutExposure } from '../../core/health/checkTraits';
+import type { CheckId } from '../../core/health/healthReport';
+import { defaultThresholds } from '../../core/health/thresholds';
 import { commands } from '../../manifest/commands';
 import { settings } from '../../manifest/ids';
 import { problemText } from '../../report/errors/problemText';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { changedFields, type RevisionRow, type SourcedRevision } from '../../capabilities/history';
-import { lineOfChange } from '../../core/kubernetes/fieldBlame';
+import { lineOfChange } from '../../core/kubernetes/fieldLines';
 import { readNodesInThread } from '../../core/kubernetes/textThread';
 import { commands } from '../../manifest/commands';
 import { lastSegment } from '../../report/keyInput';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
-import { commonDirectory, type Delimiters, delimitersFrom, endingLike } from '../../core/keyspace/keyPattern';
+import { commonDirectory, type Delimiters, delimitersFrom, endingLike } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';

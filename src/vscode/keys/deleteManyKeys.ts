@@ -6,7 +6,7 @@ import { plannedDeletion, tooManyText } from '../../capabilities/keys/shared/del
 import { maxUndoBytes } from '../../capabilities/keys/shared/undoableWrite';
 import { latin1FromBytes } from '../../core/base/bytes';
 import type { ChangePlan } from '../../core/writes/changePlan';
-import { planDeletion } from '../../core/writes/undo';
+import { planDeletion } from '../../core/writes/planDeletion';
 import { commands } from '../../manifest/commands';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';

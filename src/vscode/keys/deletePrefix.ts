@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { prefixDeletion } from '../../capabilities/keys/shared/deletionChanges';
 import { throwUnless } from '../../core/base/errors';
-import { prefixRange } from '../../core/base/keyValue';
+import { prefixRange } from '../../core/base/keyRange';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';

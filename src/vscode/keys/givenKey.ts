@@ -2,8 +2,8 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
-import { readKey } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { readKey } from '../../core/keyspace/readKey';
 import { quoted } from '../../report/keyInput';
 import { numberText } from '../../report/messageText';
 import { showInformationMessage } from '../shared/dialogs/dialogs';

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { interruptedProgress } from '../../capabilities/keys';
 import { hexFromBytes } from '../../core/base/bytes';
 import { presentItems } from '../../core/base/collections';
-import type { Note } from '../../core/base/ownFiles';
-import type { EtcdReader } from '../../core/etcd/etcdStore';
+import type { Note } from '../../core/base/workNotes';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
 import { keyText } from '../../core/keyspace/keyText';
 import {
   type InterruptedChange,

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../core/base/bytes';
-import { prefixRange } from '../../core/base/keyValue';
-import { delimitersFrom, parentOf } from '../../core/keyspace/keyPattern';
+import { prefixRange } from '../../core/base/keyRange';
+import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { definedType, newObjectText } from '../../core/kubernetes/proposals';
+import { definedType, newObjectText } from '../../core/kubernetes/newObjectText';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { keyFromInput, shortenedKey } from '../../report/keyInput';

@@ -3,7 +3,7 @@ import type { ChangeQuestion } from '../../capabilities/clusterChange';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { type KeyWrites, keyWrites, type LeaseTimes, leaseWords, type WritingTexts } from '../../capabilities/keys';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
-import { yieldIfDue } from '../../core/base/concurrency';
+import { yieldIfDue } from '../../core/base/eventLoop';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';

@@ -1,16 +1,12 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { etcdUpgradeCapability } from '../../capabilities/maintenance';
-import { readTextFile, withPurpose } from '../../core/base/regularFile';
+import { withPurpose } from '../../core/base/regularFile';
+import { readTextFile } from '../../core/base/textFile';
 import { collectMembers } from '../../core/health/collectMembers';
 import type { ClusterFacts } from '../../core/health/healthFacts';
-import {
-  clusterRelease,
-  type MemberConfiguration,
-  type MemberRecords,
-  readMemberRecords,
-  upgradeTargets,
-} from '../../core/operations/checkEtcdUpgrade';
+import { clusterRelease, type MemberConfiguration, upgradeTargets } from '../../core/operations/checkEtcdUpgrade';
+import { type MemberRecords, readMemberRecords } from '../../core/operations/memberRecords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';

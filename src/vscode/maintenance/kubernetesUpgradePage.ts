@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { kubernetesUpgradeCapability, nodeRelease } from '../../capabilities/maintenance';
-import { findRegistries } from '../../core/health/kubernetesFacts';
-import { knownReleases, minorRelease } from '../../core/inspection/storedVersions';
+import { findRegistries } from '../../core/health/findRegistries';
+import { knownReleases, minorRelease } from '../../core/inspection/kubernetesReleases';
 import { shortened } from '../../report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { capabilityPage } from '../shared/panels/capabilityPage';

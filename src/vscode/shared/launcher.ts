@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { replacePrivateFile } from '../../core/base/ownFiles';
+import { replacePrivateFile } from '../../core/base/partialFiles';
 import { readRegularFile } from '../../core/base/regularFile';
 
 const maxBytes = 64 * 1024;

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { emptyBytes } from '../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import type { KeyRange } from '../../core/base/keyValue';
+import type { KeyRange } from '../../core/base/keyRange';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable, readablePrefixes } from '../../core/keyspace/readableKeyspace';
 import { keyScheme } from '../../manifest/ids';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { leaseText } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
-import type { FieldChange } from '../../core/kubernetes/fieldChanges';
+import type { FieldChange } from '../../core/kubernetes/fieldChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DetailsView, FieldView } from '../../protocol/watch';
 import { placeText, unreadText, writerFacts } from '../../report/changeWords';

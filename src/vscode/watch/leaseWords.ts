@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
-import type { EtcdReader } from '../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
 import { durationText } from '../../report/messageText';
 import type { EventEntry } from './listEntry';
 

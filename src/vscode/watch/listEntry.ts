@@ -2,7 +2,7 @@ import { bytesFromText } from '../../core/base/bytes';
 import { getOrCreate } from '../../core/base/collections';
 import type { WatchEvent } from '../../core/etcd/watchKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { isLeaseRenewal } from '../../core/kubernetes/describeChange';
+import { isLeaseRenewal } from '../../core/kubernetes/leaseRenewal';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ChangeKind } from '../../protocol/watch';
 

@@ -1,5 +1,5 @@
-import { readPast } from '../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { readPast } from '../../core/keyspace/readKey';
 import type { EventEntry } from './listEntry';
 
 /**

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../capabilities/revisionTimes';
-import { yieldIfDue } from '../../core/base/concurrency';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
+import { yieldIfDue } from '../../core/base/eventLoop';
 import { commands } from '../../manifest/commands';
 import { maxRows, type PutDraft, type PutResult, type WatchStart as StartData, watch } from '../../protocol/watch';
 import { textLanguage } from '../../report/messageText';

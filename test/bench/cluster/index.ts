@@ -9,8 +9,9 @@
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { collectFacts } from '../../../src/core/health/collectFacts';
 import { collectMembers } from '../../../src/core/health/collectMembers';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { dashboardCost } from './dashboardCost';
 

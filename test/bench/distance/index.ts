@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { presentItems } from '../../../src/core/base/collections';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { runCommand } from '../../e2e/support/quickInput';
 import { goToDirectory, openViewContainer, treeRow } from '../../e2e/support/tree';

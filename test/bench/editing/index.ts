@@ -13,8 +13,9 @@ import { encodeDocument } from '../../../src/capabilities/values/shared/encodeDo
 import { reviewWrite } from '../../../src/capabilities/values/shared/reviewWrite';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { ObjectText, shapeOfKind } from '../../../src/core/kubernetes/fieldShapes';
+import { shapeOfKind } from '../../../src/core/kubernetes/fieldShapes';
 import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
+import { ObjectText } from '../../../src/core/kubernetes/objectText';
 import { cursorAt, proposalsAt } from '../../../src/core/kubernetes/proposals';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderYaml } from '../../../src/core/kubernetes/renderValue';

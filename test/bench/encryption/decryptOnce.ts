@@ -1,6 +1,6 @@
 /** Runs in its own process: decrypts the same values with `decryptAtRest` and with Node's cipher alone, in turns. */
 import { createDecipheriv, randomBytes } from 'node:crypto';
-import type { LocalProviderKind } from '../../../src/core/encryption/atRestEnvelope';
+import type { LocalProviderKind } from '../../../src/core/encryption/localProviders';
 import { seededRandom } from '../../support/seededRandom';
 import { measureOnce, median, peakMegabytes, timed } from '../../support/sideBySide';
 

@@ -11,12 +11,10 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
 import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { seededRandom } from '../../support/seededRandom';
 import { compare, inOwnProcess } from '../../support/sideBySide';

@@ -8,7 +8,7 @@
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys } from '../../../src/core/keyspace/keyReads';
+import { countKeys } from '../../../src/core/keyspace/countKeys';
 import { startEtcd } from '../../support/etcd';
 import { compare, inOwnProcess } from '../../support/sideBySide';
 

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { readKey } from '../../../src/core/keyspace/keyReads';
+import { readKey } from '../../../src/core/keyspace/readKey';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { numberAt } from '../../../src/core/kubernetes/json';
 import { replaceLine, save, waitForDirty, waitForEditorText } from '../../e2e/support/editor';

@@ -7,9 +7,9 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { batchesOf } from '../../../src/core/base/collections';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkKeys';
+import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
-import { rewriteValues } from '../../../src/core/writes/moveKeys';
+import { rewriteValues } from '../../../src/core/writes/rewriteValues';
 import { createReplacer, planReplacements } from '../../../src/vscode/shared/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');

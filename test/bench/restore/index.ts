@@ -11,14 +11,15 @@
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { batchesOf } from '../../../src/core/base/collections';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { readPastKeys } from '../../../src/core/keyspace/keyReads';
+import { readPastKeys } from '../../../src/core/keyspace/readKey';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { plainCodec, planChanges } from '../../../src/core/writes/changePlan';
+import { planChanges } from '../../../src/core/writes/changePlan';
 import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
 import { findObstacles } from '../../../src/core/writes/restoreObstacles';
+import { plainCodec } from '../../../src/core/writes/valueCodec';
 import { startEtcd } from '../../support/etcd';
 
 const repetitions = 9;

@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../../src/core/base/keyValue';
+import type { KeyRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { WatchModel } from '../../../src/vscode/watch/watchModel';

@@ -2,13 +2,11 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
 import { allKeyNames } from '../../../src/core/encryption/encryptionConfiguration';
-import { rolloutStage } from '../../../src/core/encryption/keyUse';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
+import { rolloutStage } from '../../../src/core/encryption/rolloutStage';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

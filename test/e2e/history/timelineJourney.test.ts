@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedWrites } from '../../support/recordedIncidents';

@@ -17,7 +17,7 @@ import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { secretsPrefixes } from '../../../src/core/encryption/auditReport';
+import { secretsPrefixes } from '../../../src/core/encryption/auditableResources';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { commands } from '../../../src/manifest/commands';

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { commands } from '../../../src/manifest/commands';
 import { settings } from '../../../src/manifest/ids';

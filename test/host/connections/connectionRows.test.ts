@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { clusterSource } from '../../../src/capabilities/source';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectMembers } from '../../../src/core/health/collectMembers';
-import { conditionOf } from '../../../src/core/health/memberState';
+import { conditionOf } from '../../../src/core/health/quorum';
 import { connectionItem } from '../../../src/vscode/browse/connectionItem';
 import { conditionItem } from '../../../src/vscode/browse/otherItems';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';

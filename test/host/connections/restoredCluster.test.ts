@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { type RestorableEtcd, startRestorableEtcd } from '../../support/etcd';

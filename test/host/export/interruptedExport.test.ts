@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeLeftFiles } from '../../../src/core/base/ownFiles';
+import { removeLeftFiles } from '../../../src/core/base/partialFiles';
 import { cleanUp } from '../../../src/vscode/shared/earlierWindows';
 import { Log } from '../../../src/vscode/shared/log';
 import { startWork } from '../../support/startWork';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import type { ThresholdName } from '../../../src/core/health/checkResult';
+import type { ThresholdName } from '../../../src/core/health/thresholds';
 import { settings } from '../../../src/manifest/ids';
 
 /**

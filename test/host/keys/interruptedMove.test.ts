@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { countKeys } from '../../../src/core/keyspace/keyReads';
+import { countKeys } from '../../../src/core/keyspace/countKeys';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { startWork } from '../../support/startWork';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../src/core/writes/changePlan';
-import { linksOf } from '../../../src/core/writes/objectIdentities';
+import { linksOf } from '../../../src/core/writes/objectLinks';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { ownedObjects } from '../../support/ownedObjects';

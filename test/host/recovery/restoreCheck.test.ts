@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { writtenText } from '../../../src/capabilities/recovery/restore/bulkRestoration';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { Emitter } from '../../../src/core/base/disposable';
+import { Emitter } from '../../../src/core/base/emitter';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';

@@ -8,7 +8,7 @@ import { systemdFiles } from '../../../src/capabilities/backups/schedule/backupF
 import { type BackupPlan, schedules } from '../../../src/capabilities/backups/schedule/backupScript';
 import { cronJobFiles } from '../../../src/capabilities/backups/schedule/cronJob';
 import { presentItems } from '../../../src/core/base/collections';
-import { shellWord } from '../../../src/core/base/safeText';
+import { shellWord } from '../../../src/core/base/shellQuoting';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';

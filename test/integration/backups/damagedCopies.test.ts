@@ -8,10 +8,10 @@ import { cp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { presentItems } from '../../../src/core/base/collections';
 import { hasCode } from '../../../src/core/base/errors';
+import { readDatabaseLayout } from '../../../src/core/snapshot/databaseLayout';
 import { openForReading, openSnapshot } from '../../../src/core/snapshot/openSnapshot';
 import { isCertain, keyClasses, type RebuildAccount } from '../../../src/core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '../../../src/core/snapshot/rebuildSnapshot';
-import { readDatabaseLayout } from '../../../src/core/snapshot/snapshotDescription';
 import {
   assertWorks,
   type DeadMember,

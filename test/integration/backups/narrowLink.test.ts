@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { runCommandLine } from '../../support/commandLine';
 import { type StartedEtcd, withEtcd } from '../../support/etcd';

@@ -3,7 +3,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { ReadableKeyspace } from '../../../src/core/keyspace/readableKeyspace';
-import { searchKeys } from '../../../src/core/keyspace/walkKeys';
+import { searchKeys } from '../../../src/core/keyspace/searchKeys';
 import { ConnectionTree } from '../../../src/vscode/browse/connectionTree';
 import { locateRow } from '../../../src/vscode/browse/locateRow';
 import type { ConnectionNode, LevelNode, ParentNode } from '../../../src/vscode/browse/treeNode';

@@ -3,11 +3,12 @@ import { bytesFromText, compareBytes, startsWithBytes } from '../../../src/core/
 import { hasCode } from '../../../src/core/base/errors';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys, sampleKeys } from '../../../src/core/keyspace/keyReads';
+import { countKeys, sampleKeys } from '../../../src/core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { type LevelPage, type ListLevelOptions, listLevel } from '../../../src/core/keyspace/listLevel';
-import { searchKeys, walkKeys } from '../../../src/core/keyspace/walkKeys';
+import { searchKeys } from '../../../src/core/keyspace/searchKeys';
+import { walkKeys } from '../../../src/core/keyspace/walkKeys';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { MemoryReader } from '../../support/memoryReader';
 

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { readObjectTables } from '../../../src/capabilities/browse/shared/objectTables';
 import { bytesFromText, concatBytes, latin1FromBytes } from '../../../src/core/base/bytes';
-import { leaseText, prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
+import { leaseText } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { currentRevision } from '../../../src/core/keyspace/keyReads';
 import { findLockName, findLocks } from '../../../src/core/keyspace/locks';
-import { parseLabelSelector } from '../../../src/core/kubernetes/objectKinds';
-import { measureCell } from '../../../src/core/kubernetes/tableLayout';
+import { currentRevision } from '../../../src/core/keyspace/readKey';
+import { parseLabelSelector } from '../../../src/core/kubernetes/labelSelectors';
+import { measureCell } from '../../../src/core/kubernetes/tableCells';
 import type { TableRowView, TableSort } from '../../../src/protocol/tableMessages';
 import { LiveTable } from '../../../src/vscode/browse/table/liveTable';
 import { openTableContent } from '../../../src/vscode/browse/table/tableContent';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { latin1FromBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { presentItems } from '../../../src/core/base/collections';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { NamespaceLayout } from '../../../src/vscode/browse/byNamespace/namespaceLayout';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isEtcdscopeError } from '../../../src/core/base/errors';
-import type { TlsOptions } from '../../../src/core/etcd/clusterTypes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import type { TlsOptions } from '../../../src/core/etcd/tlsOptions';
 import { errorTexts } from '../../../src/report/errors/allErrorTexts';
 import { errorSubject } from '../../../src/report/errors/errorSubject';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { writerKey } from '../../../src/core/etcd/writerKey';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';

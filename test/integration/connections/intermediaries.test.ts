@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { collectFacts } from '../../../src/core/health/checkHealth';
+import { collectFacts } from '../../../src/core/health/collectFacts';
 import { collectMembers } from '../../../src/core/health/collectMembers';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { runCommandLine } from '../../support/commandLine';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { writerKey } from '../../../src/core/etcd/writerKey';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, isEtcdscopeError, isOutage } from '../../../src/core/base/errors';
 import { parseEndpoints } from '../../../src/core/etcd/endpoint';
-import type { EtcdReader } from '../../../src/core/etcd/etcdStore';
+import type { EtcdReader } from '../../../src/core/etcd/etcdReader';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { watchKeys } from '../../../src/core/etcd/watchKeys';
 import { writerKey } from '../../../src/core/etcd/writerKey';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { askGoneMachine, type MachineAnswer } from '../../../src/core/repair/observedCluster';
+import { askGoneMachine, type MachineAnswer } from '../../../src/core/repair/goneMachines';
 import { askPort, askSsh } from '../../../src/sources/nodes/askMachine';
 import { freePorts } from '../../support/etcd';
 import { orSkip } from '../../support/reach/debianPrograms';

@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { inspect } from 'node:util';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type KmsEncrypt, sealAtRest } from '../../../src/core/encryption/atRestCiphers';
 import {
   createEncryptionConfiguration,
   type KmsPlugin,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption/configurationText';
+} from '../../../src/core/encryption/createEncryptionConfiguration';
+import { type KmsEncrypt, sealAtRest } from '../../../src/core/encryption/encryptAtRest';
 import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
-import { followKeyUse, type KeyUseReport, namesOfKey, nextRolloutFile } from '../../../src/core/encryption/keyUse';
+import { followKeyUse, type KeyUseReport } from '../../../src/core/encryption/keyUse';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
+import { namesOfKey, nextRolloutFile } from '../../../src/core/encryption/rolloutStage';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';

@@ -6,14 +6,12 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { tools } from '../../../src/agents/toolList';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { currentRevision } from '../../../src/core/keyspace/keyReads';
+import { currentRevision } from '../../../src/core/keyspace/readKey';
 import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';

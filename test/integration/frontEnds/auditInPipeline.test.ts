@@ -3,11 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
 import { type Ended, type Environment, runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { temporaryFolder } from '../../support/temporaryFolder';

@@ -11,11 +11,12 @@ import { bytesFromText as bytes, emptyBytes } from '../../../src/core/base/bytes
 import { hasCode } from '../../../src/core/base/errors';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { keyRecord, readKey } from '../../../src/core/keyspace/keyReads';
+import { keyRecord } from '../../../src/core/keyspace/keyRecord';
+import { readKey } from '../../../src/core/keyspace/readKey';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { saveSnapshot } from '../../../src/core/operations/saveSnapshot';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
-import { openWriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '../../../src/core/snapshot/openWriteAheadLog';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { applyNow } from '../../support/applyNow';

@@ -12,7 +12,8 @@ import { type CapabilityName, capabilities } from '../../../src/capabilities';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys, readKey } from '../../../src/core/keyspace/keyReads';
+import { countKeys } from '../../../src/core/keyspace/countKeys';
+import { readKey } from '../../../src/core/keyspace/readKey';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import {
   commandLinePath,

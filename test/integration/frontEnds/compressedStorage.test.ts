@@ -6,7 +6,7 @@ import { detailTexts } from '../../../src/capabilities/keys/shared/objectDetailT
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { currentRevision, readKey } from '../../../src/core/keyspace/keyReads';
+import { currentRevision, readKey } from '../../../src/core/keyspace/readKey';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { withMcpServer } from '../../support/mcpClient';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { detailsOfValue } from '../../../src/capabilities/keys/shared/objectDetails';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { createCellMaker } from '../../../src/core/inspection/valueTasks';
+import { createCellMaker } from '../../../src/core/inspection/objectCells';
 import { describeChange } from '../../../src/core/kubernetes/describeChange';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { entryWords } from '../../../src/vscode/watch/entryWords';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { loadOf, loadReport } from '../../../src/capabilities/health/load/loadView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { beginLoad } from '../../../src/core/health/judgeMembers';
+import { beginLoad } from '../../../src/core/health/measureLoad';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 

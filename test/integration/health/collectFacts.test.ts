@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Etcd3 } from 'etcd3';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import type { HealthCheck } from '../../../src/core/health/checkHealth';
-import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
-import { collectMembers, findRevisionGap } from '../../../src/core/health/collectMembers';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { collectMembers } from '../../../src/core/health/collectMembers';
+import { Deadline } from '../../../src/core/health/deadline';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import { findRevisionGap } from '../../../src/core/health/hashMembers';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
-import { Deadline } from '../../../src/core/health/memberState';
+import type { HealthCheck } from '../../../src/core/health/healthReport';
 import { type EtcdMember, isEtcdUnderTest, type RunningEtcd, startFailingProxy, withEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;

@@ -4,7 +4,8 @@ import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import { withEtcd } from '../../support/etcd';
 import { sampleCheck } from '../../unit/health/samples';
 

@@ -6,7 +6,8 @@ import { freeSpaceView } from '../../../src/capabilities/maintenance/operations/
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, hasCode } from '../../../src/core/base/errors';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
-import { collectFacts, evaluateHealth } from '../../../src/core/health/checkHealth';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
 import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
 import { problemText } from '../../../src/report/errors/problemText';

@@ -3,7 +3,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keyHistory } from '../../../src/capabilities/history/keyHistory';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { openWriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '../../../src/core/snapshot/openWriteAheadLog';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';

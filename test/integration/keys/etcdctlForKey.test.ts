@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkKeys';
+import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { etcdctlForKey, type KeyCommand, type Shell } from '../../../src/vscode/agents/etcdctlForKey';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { runInPowerShell } from '../../support/powerShell';

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { removeLeftFiles, removeLeftFolders } from '../../../src/core/base/ownFiles';
+import { removeLeftFolders } from '../../../src/core/base/ownFolders';
+import { removeLeftFiles } from '../../../src/core/base/partialFiles';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { countKeys } from '../../../src/core/keyspace/keyReads';
+import { countKeys } from '../../../src/core/keyspace/countKeys';
 import {
   type InterruptedChange,
   interruptedChanges,

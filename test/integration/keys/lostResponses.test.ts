@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { applyChanges } from '../../../src/core/writes/applyChanges';

@@ -10,10 +10,10 @@ import { binaryValueChange } from '../../../src/capabilities/keys/valueFromFile'
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { recordFields } from '../../../src/core/keyspace/keyReads';
+import { recordFields } from '../../../src/core/keyspace/keyRecord';
 import { applyNow } from '../../support/applyNow';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';

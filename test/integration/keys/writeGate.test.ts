@@ -14,7 +14,7 @@ import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import type { KeyValue } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { recordFields } from '../../../src/core/keyspace/keyReads';
+import { recordFields } from '../../../src/core/keyspace/keyRecord';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { applyNow } from '../../support/applyNow';
 import { runCommandLine } from '../../support/commandLine';

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectMembers } from '../../../src/core/health/collectMembers';
-import { checkEtcdUpgrade, readMemberRecords } from '../../../src/core/operations/checkEtcdUpgrade';
+import { checkEtcdUpgrade } from '../../../src/core/operations/checkEtcdUpgrade';
+import { readMemberRecords } from '../../../src/core/operations/memberRecords';
 import { startEtcd } from '../../support/etcd';
 import { temporaryFolder } from '../../support/temporaryFolder';
 

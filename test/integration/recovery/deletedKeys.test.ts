@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { deletedKeys } from '../../../src/core/keyspace/deletedKeys';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { deletedKeys, oldestRevision } from '../../../src/core/keyspace/liveHistory';
-import type { SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
+import { oldestRevision } from '../../../src/core/keyspace/oldestRevision';
 import { openSnapshot } from '../../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { temporaryFolder } from '../../support/temporaryFolder';
 

@@ -6,9 +6,9 @@ import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { objectAt } from '../../../src/core/kubernetes/json';
-import { plainCodec } from '../../../src/core/writes/changePlan';
 import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
 import { findObstacles } from '../../../src/core/writes/restoreObstacles';
+import { plainCodec } from '../../../src/core/writes/valueCodec';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
 

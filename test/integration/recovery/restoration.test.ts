@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, equalBytes } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
+import type { KeyValue } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { compareKeyspaces, type KeyDifference } from '../../../src/core/keyspace/compareKeyspaces';
@@ -9,30 +10,27 @@ import { keyText } from '../../../src/core/keyspace/keyText';
 import { isInNamespace, isShortLived } from '../../../src/core/kubernetes/registryObjects';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
-import { FormerStates } from '../../../src/core/writes/changeJournal';
-import {
-  holdsWatchedObjects,
-  plainCodec,
-  planChanges,
-  type ValueCodec,
-  watchedWith,
-} from '../../../src/core/writes/changePlan';
+import { planChanges } from '../../../src/core/writes/changePlan';
+import { holdsWatchedObjects, watchedWith } from '../../../src/core/writes/distinctRevisions';
+import { FormerStates } from '../../../src/core/writes/formerStates';
 import { applyReturning } from '../../../src/core/writes/internal/restoration/applyReturning';
 import { planReturn } from '../../../src/core/writes/internal/restoration/planReturn';
 import { takenClaims } from '../../../src/core/writes/internal/restoration/takenClaims';
 import { moveKeys } from '../../../src/core/writes/moveKeys';
-import { hasApiServer, linksOf } from '../../../src/core/writes/objectIdentities';
+import { linksOf } from '../../../src/core/writes/objectLinks';
+import { planDeletion } from '../../../src/core/writes/planDeletion';
 import {
-  areSameExceptUids,
   carryOutRestoration,
   type FormerKey,
   planRestoration,
   type RestorationPlan,
   type RestorationReport,
-  returningChanges,
-  sameExceptUids,
 } from '../../../src/core/writes/restoration';
-import { planDeletion, undoChanges, undoDeletion } from '../../../src/core/writes/undo';
+import { returningChanges } from '../../../src/core/writes/returningChanges';
+import { hasApiServer } from '../../../src/core/writes/runningApiServers';
+import { areSameExceptUids, sameExceptUids } from '../../../src/core/writes/sameExceptUids';
+import { undoChanges, undoDeletion } from '../../../src/core/writes/undo';
+import { plainCodec, type ValueCodec } from '../../../src/core/writes/valueCodec';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';

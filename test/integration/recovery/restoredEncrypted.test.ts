@@ -4,8 +4,8 @@ import { valueCodec } from '../../../src/capabilities/encryption/shared/connecti
 import { listComparison } from '../../../src/capabilities/recovery/compare/compareSources';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { plainCodec, type ValueCodec } from '../../../src/core/writes/changePlan';
 import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration';
+import { plainCodec, type ValueCodec } from '../../../src/core/writes/valueCodec';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';

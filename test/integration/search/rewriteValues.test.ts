@@ -3,8 +3,9 @@ import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base
 import type { KeyValue } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../src/core/keyspace/walkKeys';
-import { moveKeys, type RewriteRequest, rewriteValues, undoMove, undoRewrite } from '../../../src/core/writes/moveKeys';
+import { walkValues } from '../../../src/core/keyspace/walkValues';
+import { moveKeys, undoMove } from '../../../src/core/writes/moveKeys';
+import { type RewriteRequest, rewriteValues, undoRewrite } from '../../../src/core/writes/rewriteValues';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
 import { startTcpProxy } from '../../support/tcpProxy';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
-import { nextKey, prefixRange } from '../../../src/core/base/keyValue';
+import { nextKey, prefixRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import type { WatchEvent } from '../../../src/core/etcd/watchKeys';

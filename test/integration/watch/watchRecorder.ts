@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { hexFromBytes } from '../../../src/core/base/bytes';
-import type { KeyRange } from '../../../src/core/base/keyValue';
+import type { KeyRange } from '../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import type { WatchEvent, WatchOptions, WatchStateChange, WatchUpdate } from '../../../src/core/etcd/watchKeys';
 import { eventually } from '../../support/eventually';

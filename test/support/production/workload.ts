@@ -6,7 +6,6 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
-import { kubernetesTime } from '../../../src/core/kubernetes/fieldBlame';
 import { encodeEdit, encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import {
   type FieldPath,
@@ -18,6 +17,7 @@ import {
 } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderJson } from '../../../src/core/kubernetes/renderValue';
+import { kubernetesTime } from '../../../src/core/kubernetes/withManager';
 import { type StoredKey, storedKeys } from '../kubernetesA';
 
 export interface Workload {

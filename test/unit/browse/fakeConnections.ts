@@ -1,5 +1,5 @@
 import type { Source } from '../../../src/capabilities/source';
-import { Emitter } from '../../../src/core/base/disposable';
+import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import type { Connection, ConnectionState, Connections } from '../../../src/vscode/shared/connections/connection';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { nextKey, prefixRange } from '../../../src/core/base/keyValue';
+import { nextKey, prefixRange } from '../../../src/core/base/keyRange';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
 import { nodeId, type TreeNode } from '../../../src/vscode/browse/treeNode';
 import { appearanceOfDirectory } from '../../../src/vscode/shared/targets/keyAppearance';

@@ -8,7 +8,7 @@ import {
   cellText,
   compareSortValues,
   formatKubectlDuration,
-} from '../../../src/core/kubernetes/tableLayout';
+} from '../../../src/core/kubernetes/tableCells';
 import { runCommandLine } from '../../support/commandLine';
 import { readCells, recordedSnapshot, recordedTables } from '../../support/kubectlTables';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { type KeyRange, prefixRange } from '../../../src/core/base/keyValue';
+import { type KeyRange, prefixRange } from '../../../src/core/base/keyRange';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { limitedReader, unitedSpans } from '../../../src/core/keyspace/readableKeyspace';
+import { limitedReader, unitedSpans } from '../../../src/core/keyspace/limitedReader';
 import { listTopLevel } from '../../../src/vscode/browse/topLevel';
 import { MemoryReader } from '../../support/memoryReader';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { limitOfCopy } from '../../../src/core/keyspace/walkKeys';
+import { limitOfCopy } from '../../../src/core/keyspace/copyKeyspace';
 import { makeCertificates } from '../../support/etcd/certificates';
 import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '../../support/troubleCases';
 

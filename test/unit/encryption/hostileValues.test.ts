@@ -4,9 +4,9 @@ import { auditObjects } from '../../../src/capabilities/encryption/audit/auditOb
 import { AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
-import { parseEncryptionConfiguration } from '../../../src/core/encryption/configurationText';
+import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
 import type { EncryptionConfiguration } from '../../../src/core/encryption/encryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
 import { type KeyChange, MemoryReader } from '../../support/memoryReader';
 import { assertBounded } from '../protocol/assertBounded';
 

@@ -15,13 +15,11 @@ import type { FindingView } from '../../../src/capabilities/encryption/audit/aud
 import { findingView } from '../../../src/capabilities/encryption/audit/findingTexts';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../src/core/encryption/atRestCiphers';
 import { auditEncryption } from '../../../src/core/encryption/auditEncryption';
 import type { AuditReport } from '../../../src/core/encryption/auditReport';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../src/core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '../../../src/core/encryption/parseEncryptionConfiguration';
 import { jsonText } from '../../../src/report/writers/dataFormats';
 import { htmlOfReport } from '../../../src/report/writers/reportHtml';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

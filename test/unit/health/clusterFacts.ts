@@ -1,9 +1,10 @@
 import type { ViewContext } from '../../../src/capabilities/health/members/viewContext';
-import type { MemberStatus } from '../../../src/core/etcd/clusterTypes';
-import { defaultThresholds } from '../../../src/core/health/checkResult';
+import type { MemberStatus } from '../../../src/core/etcd/memberStatus';
 import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
-import type { Histogram, MemberMetrics } from '../../../src/core/health/memberMetrics';
-import { wasNotAsked } from '../../../src/core/health/memberState';
+import type { Histogram } from '../../../src/core/health/histogram';
+import type { MemberMetrics } from '../../../src/core/health/memberMetrics';
+import { wasNotAsked } from '../../../src/core/health/quorum';
+import { defaultThresholds } from '../../../src/core/health/thresholds';
 
 export const takenAt = Date.UTC(2026, 10, 21, 3, 0, 0);
 

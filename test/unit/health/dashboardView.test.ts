@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import { type HealthThresholds, thresholdsWith } from '../../../src/core/health/checkResult';
 import type { ClusterFacts, MemberFacts } from '../../../src/core/health/healthFacts';
+import { type HealthThresholds, thresholdsWith } from '../../../src/core/health/thresholds';
 import { assertBounded } from '../protocol/assertBounded';
 import { answering, clusterOf, context, metricsAt, statusOf, takenAt, unreachable } from './clusterFacts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
-import { shellWord } from '../../../src/core/base/safeText';
-import type { HealthCheck } from '../../../src/core/health/checkHealth';
+import { shellWord } from '../../../src/core/base/shellQuoting';
 import { known } from '../../../src/core/health/healthFacts';
+import type { HealthCheck } from '../../../src/core/health/healthReport';
 import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from '../../../src/report/writers/markdownText';
 import { reportText, wording } from './reportText';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
 import type { ErrorCode } from '../../../src/core/base/errors';
-import { evaluateHealth } from '../../../src/core/health/checkHealth';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, timeout, unreachable } from '../../support/healthFacts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { clusterView } from '../../../src/capabilities/health/members/dashboardView';
-import { evaluateHealth } from '../../../src/core/health/checkHealth';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import { levelOfStatus } from '../../../src/report/verdictLevels';
 import { healthFacts, memberFacts, metricsFacts, timeout, unreachable } from '../../support/healthFacts';
 import { context } from './clusterFacts';

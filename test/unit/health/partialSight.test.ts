@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
 import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { evaluateHealth } from '../../../src/core/health/checkHealth';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthFacts, MemberFacts } from '../../../src/core/health/healthFacts';
 import { healthFacts, memberFacts, metricsFacts, three, timeout, unreachable } from '../../support/healthFacts';
 import { reportText, wording } from './reportText';

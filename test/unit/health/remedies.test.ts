@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
-import { evaluateHealth } from '../../../src/core/health/checkHealth';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
 import type { Button } from '../../../src/report/buttons';
 import type { ReportFinding } from '../../../src/report/reportView';

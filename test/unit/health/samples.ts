@@ -1,11 +1,11 @@
 import type { HealthResult } from '../../../src/capabilities/health/checks/healthOutcome';
-import type { MemberStatus } from '../../../src/core/etcd/clusterTypes';
-import type { CheckId, CheckMeasures, CheckOf, HealthCheck, HealthReport } from '../../../src/core/health/checkHealth';
-import { areaOfCheck } from '../../../src/core/health/checkHealth';
+import type { MemberStatus } from '../../../src/core/etcd/memberStatus';
 import type { CheckStatus, MemberFinding } from '../../../src/core/health/checkResult';
-import { defaultThresholds } from '../../../src/core/health/checkResult';
+import { areaOfCheck } from '../../../src/core/health/checkTraits';
 import { type HealthFacts, known, type MemberFacts, notAsked } from '../../../src/core/health/healthFacts';
+import type { CheckId, CheckMeasures, CheckOf, HealthCheck, HealthReport } from '../../../src/core/health/healthReport';
 import { worstStatus } from '../../../src/core/health/internal/checks/checkTools';
+import { defaultThresholds } from '../../../src/core/health/thresholds';
 
 /** What each check may have measured: a new check has no text to be tested until it stands here. */
 export const sampleMeasures: CheckMeasures = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseThresholds } from '../../../src/capabilities/health/checks/thresholdSetting';
-import { defaultThresholds } from '../../../src/core/health/checkResult';
+import { defaultThresholds } from '../../../src/core/health/thresholds';
 import { settings } from '../../../src/manifest/ids';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { stepSentence } from '../../../src/capabilities/maintenance/operations/stepTexts';
-import { Emitter } from '../../../src/core/base/disposable';
+import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import type { ClusterCondition } from '../../../src/core/health/memberState';
+import type { ClusterCondition } from '../../../src/core/health/quorum';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import { Journal } from '../../../src/vscode/shared/storedJournal';
 

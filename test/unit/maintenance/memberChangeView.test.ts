@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { memberChangeView } from '../../../src/capabilities/maintenance/operations/memberChangeView';
 import { assumeSetup } from '../../../src/core/nodes/distributions';
 import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
-import type { NodeSetup } from '../../../src/core/nodes/nodeProfile';
+import type { NodeSetup } from '../../../src/core/nodes/nodeSetup';
 import type { MemberChange } from '../../../src/core/operations/plan';
 import { planMemberChange } from '../../../src/core/operations/planMembers';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';

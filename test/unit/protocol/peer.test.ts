@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Emitter } from '../../../src/core/base/disposable';
+import { Emitter } from '../../../src/core/base/emitter';
 import { count, list, nothing, record, text } from '../../../src/core/base/shape';
 import { contract, type Handlers, unchecked } from '../../../src/protocol/contract';
 import { HostClient, RequestError } from '../../../src/protocol/hostClient';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { compareSources } from '../../../src/capabilities/recovery/compare/compareSources';
 import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
-import { plainCodec } from '../../../src/core/writes/changePlan';
+import { plainCodec } from '../../../src/core/writes/valueCodec';
 import { MemoryReader } from '../../support/memoryReader';
 import { readerSource } from '../../support/sources';
 

@@ -4,7 +4,7 @@ import type { ComparisonRequest } from '../../../src/capabilities/recovery/compa
 import { differenceLines, maxListed } from '../../../src/capabilities/recovery/compare/differenceList';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
-import { plainCodec } from '../../../src/core/writes/changePlan';
+import { plainCodec } from '../../../src/core/writes/valueCodec';
 import { MemoryReader } from '../../support/memoryReader';
 import { readerSource } from '../../support/sources';
 

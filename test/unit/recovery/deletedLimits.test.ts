@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { deletedCapability } from '../../../src/capabilities/recovery/deleted/listDeletedCapability';
 import type { SearchedSource } from '../../../src/capabilities/recovery/deleted/locateDeleted';
 import { emptyBytes } from '../../../src/core/base/bytes';
-import { HeldStates } from '../../../src/core/keyspace/writeHistory';
+import { HeldStates } from '../../../src/core/keyspace/heldStates';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { deletedKey, searchedSource, viewOfDeleted } from '../../support/deletedKeys';
 import { repositoryRoot } from '../../support/repositoryRoot';

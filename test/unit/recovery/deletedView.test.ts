@@ -5,7 +5,7 @@ import { groupText, readLinks } from '../../../src/capabilities/recovery/deleted
 import { locateDeleted, type SearchedSource } from '../../../src/capabilities/recovery/deleted/locateDeleted';
 import { deletedRows } from '../../../src/capabilities/recovery/deleted/selectDeleted';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
-import { HeldStates } from '../../../src/core/keyspace/writeHistory';
+import { HeldStates } from '../../../src/core/keyspace/heldStates';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { deletedKey, searchedSource, viewOfDeleted } from '../../support/deletedKeys';
 import { WrittenHistory } from '../../support/recordedIncidents';

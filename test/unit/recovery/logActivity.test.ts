@@ -6,9 +6,10 @@ import { logActivityView } from '../../../src/capabilities/recovery/logActivity/
 import { estimatesText } from '../../../src/capabilities/recovery/shared/logProblems';
 import { utcSpanText } from '../../../src/capabilities/timeSpanTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { delimitersFrom } from '../../../src/core/keyspace/keyPattern';
-import type { SnapshotStore } from '../../../src/core/snapshot/openSnapshot';
-import { openWriteAheadLog, type WriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
+import { delimitersFrom } from '../../../src/core/keyspace/delimiters';
+import { openWriteAheadLog } from '../../../src/core/snapshot/openWriteAheadLog';
+import type { SnapshotStore } from '../../../src/core/snapshot/snapshotStore';
+import type { WriteAheadLog } from '../../../src/core/snapshot/writeAheadLog';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { temporaryFolder } from '../../support/temporaryFolder';
 import { LogWriter, message, put } from '../core/snapshot/logWriter';

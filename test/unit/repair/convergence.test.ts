@@ -1,29 +1,22 @@
 import assert from 'node:assert/strict';
-import type { ObservedCluster } from '../../../src/core/repair/observedCluster';
+import { isPartlySwapped } from '../../../src/core/repair/abandonRepair';
+import { converge } from '../../../src/core/repair/converge';
+import { isOpen } from '../../../src/core/repair/earlierRepair';
 import {
-  addUnseenMembers,
   type Decisions,
   followAdvice,
   hasOwnWrites,
   isAction,
   isHealthy,
   type NextStep,
-  planAction,
   planCourse,
-  planNewCluster,
   type RepairAction,
   type RepairCourse,
-} from '../../../src/core/repair/planRepair';
-import type { RepairRefusal } from '../../../src/core/repair/repairPlan';
-import { isOpen } from '../../../src/core/repair/repairPlan';
-import {
-  beginRun,
-  continueRun,
-  converge,
-  isPartlySwapped,
-  selectRemainingSteps,
-  selectSteps,
-} from '../../../src/core/repair/runRepair';
+} from '../../../src/core/repair/nextAction';
+import type { ObservedCluster } from '../../../src/core/repair/observedCluster';
+import { addUnseenMembers, planAction, planNewCluster } from '../../../src/core/repair/planRepair';
+import type { RepairRefusal } from '../../../src/core/repair/repairRefusal';
+import { beginRun, continueRun, selectRemainingSteps, selectSteps } from '../../../src/core/repair/runRepair';
 import { type Fault, faults, ModelCluster } from '../../support/modelCluster';
 import { seededRandom } from '../../support/seededRandom';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
-import type { NodeShell } from '../../../src/core/nodes/driver';
+import type { NodeShell } from '../../../src/core/nodes/nodeShell';
 import { openShell } from '../../../src/sources/nodes/openShell';
 import { rejectsWith } from '../../support/etcd/rejectsWith';
 import { skip } from '../../support/skip';

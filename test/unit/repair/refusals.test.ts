@@ -1,21 +1,11 @@
 import assert from 'node:assert/strict';
 import { losesNoMore, type PreparedAction } from '../../../src/capabilities/diagnosis/repair/prepareAction';
 import { assumeSetup } from '../../../src/core/nodes/distributions';
-import {
-  findCertificateProblem,
-  type Machine,
-  type ObservedCluster,
-  type ObservedMember,
-} from '../../../src/core/repair/observedCluster';
-import {
-  addUnseenMembers,
-  type Decisions,
-  decideNextStep,
-  isAction,
-  planAction,
-  planNewCluster,
-  type RepairAction,
-} from '../../../src/core/repair/planRepair';
+import type { Machine } from '../../../src/core/repair/machines';
+import { type Decisions, decideNextStep, isAction, type RepairAction } from '../../../src/core/repair/nextAction';
+import { findCertificateProblem } from '../../../src/core/repair/observeCluster';
+import type { ObservedCluster, ObservedMember } from '../../../src/core/repair/observedCluster';
+import { addUnseenMembers, planAction, planNewCluster } from '../../../src/core/repair/planRepair';
 import { beginRun } from '../../../src/core/repair/runRepair';
 import { type Fault, ModelCluster } from '../../support/modelCluster';
 

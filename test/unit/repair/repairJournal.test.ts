@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { assumeSetup, writeCommands } from '../../../src/core/nodes/distributions';
-import { joinExisting } from '../../../src/core/nodes/driver';
-import { stepsOn } from '../../../src/core/nodes/nodeProfile';
+import { assumeSetup } from '../../../src/core/nodes/distributions';
+import { writeCommands } from '../../../src/core/nodes/nodeScript';
+import { stepsOn } from '../../../src/core/nodes/nodeStep';
+import { joinExisting } from '../../../src/core/nodes/planRejoin';
 import {
   findEarlierRepair,
   formatJournal,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { copyCommand } from '../../../src/capabilities/logCopy';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { finalizeCommand } from '../../../src/core/kubernetes/registryObjects';
+import { finalizeCommand } from '../../../src/core/kubernetes/kubectlCommands';
 import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
 import { rewriteCommands } from '../../../src/report/rewriteCommands';
 import { runInPowerShell } from '../../support/powerShell';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { shellWord } from '../../../src/core/base/safeText';
+import { shellWord } from '../../../src/core/base/shellQuoting';
 import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
 import { runInPowerShell } from '../../support/powerShell';
 import { seededRandom } from '../../support/seededRandom';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Source } from '../../../src/capabilities/source';
 import { isPartlyReadable } from '../../../src/capabilities/sourceGaps';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { prefixRange } from '../../../src/core/base/keyValue';
+import { prefixRange } from '../../../src/core/base/keyRange';
 
 describe('a prefix for a user with limited permissions', () => {
   it('is partly readable unless a permission covers all of it', () => {

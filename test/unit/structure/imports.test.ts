@@ -72,6 +72,8 @@ const subjects = readdirSync(join(repositoryRoot, 'src/vscode')).filter(name => 
 const loadedOnFirstUse = {
   gRPC: [
     'src/core/etcd/openEtcd',
+    'src/core/etcd/detectTls',
+    'src/core/etcd/kmsPlugin',
     'src/core/etcd/internal/historyReads',
     'src/core/etcd/internal/typedClients',
     'src/vscode/shared/connections/openClusterConnection',
@@ -109,7 +111,7 @@ const loadedOnFirstUse = {
     'src/capabilities/browse/shared/objectTables',
     'src/capabilities/browse/watchObjectTable',
     'src/core/health/collectMembers',
-    'src/core/health/memberState',
+    'src/core/health/quorum',
   ],
   'the size of activation': [
     'src/report/errors/errorSentences',

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { encodeDocument } from '../../../src/capabilities/values/shared/encodeDocument';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { entriesOf, type ShownEntry } from '../../../src/core/kubernetes/dataEntries';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { encodeNew } from '../../../src/core/kubernetes/internal/encode/encodeEdit';
 import type { JsonObject } from '../../../src/core/kubernetes/json';
-import { entriesOf, type ShownEntry } from '../../../src/core/kubernetes/objectParts';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { renderDataEntry, shownEntry } from '../../../src/vscode/values/opening/renderDataEntry';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';

@@ -1,6 +1,6 @@
 /** What a check of backups reads, and what it finds. */
 
-import type { StoredFile } from '../../../core/snapshot/backupParts';
+import type { StoredFile } from '../../../core/snapshot/backupRows';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { ClusterSource } from '../../source';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyValue';
-import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/configurationText';
+import { prefixRange } from '../../../core/base/keyRange';
+import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/bootstrapData';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { settleAsFact } from '../../../core/health/healthFacts';
 import type { BackupChain } from '../../../core/snapshot/rebuildAccount';

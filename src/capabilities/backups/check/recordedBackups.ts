@@ -2,7 +2,7 @@
 
 import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { type JsonValue, objectAt, objectsAt, textAt, timeAt } from '../../../core/kubernetes/json';

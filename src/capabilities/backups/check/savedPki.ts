@@ -5,8 +5,8 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as l10n from '@vscode/l10n';
-import { peekFormat } from '../../../core/snapshot/backupParts';
-import { archiveEntries, readSmallEntries, readSmallFiles } from '../../../core/snapshot/findDatabase';
+import { archiveEntries, readSmallEntries, readSmallFiles } from '../../../core/snapshot/archiveEntries';
+import { peekFormat } from '../../../core/snapshot/backupRows';
 import { shortened } from '../../../report/messageText';
 import type { BackupStorage, Judgment } from './backupAccess';
 import { type BackupContent, isOtherAuthority } from './inspectBackup';

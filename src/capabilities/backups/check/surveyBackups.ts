@@ -10,8 +10,8 @@ import {
   listBackupRows,
   nameSeries,
   newestFirst,
-} from '../../../core/snapshot/backupParts';
-import { isUnsupported } from '../../../core/snapshot/unpacking';
+} from '../../../core/snapshot/backupRows';
+import { isUnsupported } from '../../../core/snapshot/fileFormat';
 import { bytesText, durationText } from '../../../report/messageText';
 import type { BackupAccess, BackupCheck, Examination, Expectations, Judgment } from './backupAccess';
 import { judgeFailure } from './judgeFailure';

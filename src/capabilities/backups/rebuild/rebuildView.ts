@@ -3,11 +3,12 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/safeText';
+import { shellWord } from '../../../core/base/shellQuoting';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import type { DatabaseAccount, KeyList, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuildAccount';
-import type { RevisionRange, WalFileState } from '../../../core/snapshot/snapshotDescription';
+import type { RevisionRange } from '../../../core/snapshot/revisionRanges';
+import type { WalFileState } from '../../../core/snapshot/snapshotDescription';
 import type { PlainButton } from '../../../report/buttons';
 import { keyItems, maxNamed } from '../../../report/foundObjects';
 import { quoted } from '../../../report/keyInput';

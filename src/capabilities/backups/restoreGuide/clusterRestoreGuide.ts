@@ -1,6 +1,6 @@
 /** The facts that a restore plan is printed from. */
 
-import type { System } from '../../../core/nodes/nodeProfile';
+import type { System } from '../../../core/nodes/nodeSetup';
 import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
 import type { SnapshotDescription, SnapshotMember, SnapshotStatus } from '../../../core/snapshot/snapshotDescription';
 

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/safeText';
+import { shellWord } from '../../../core/base/shellQuoting';
 import { distributionOf } from '../../../core/nodes/distributions';
-import { hostOf } from '../../../core/nodes/nodeProfile';
+import { hostOf } from '../../../core/nodes/urlParts';
 import { findRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
 import { about } from '../../../report/buttons';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';

@@ -4,15 +4,16 @@ import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
 import { getOrCreate, groupBy } from '../../../core/base/collections';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { candidatesFor, decryptAtRest, keysOfResource } from '../../../core/encryption/atRestCiphers';
+import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
 import {
   type EncryptionConfiguration,
   type GroupResource,
   groupResourceText,
   resourceOfKey,
 } from '../../../core/encryption/encryptionConfiguration';
+import { candidatesFor, keysOfResource } from '../../../core/encryption/keyCandidates';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkKeys';
+import { walkValues } from '../../../core/keyspace/walkValues';
 import { readAtRestNames } from '../../../core/kubernetes/atRestLabel';
 import { firstNames } from '../../../report/messageText';
 import { knownRegistries } from '../../knownRegistries';

@@ -3,18 +3,13 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { auditEncryption } from '../../../core/encryption/auditEncryption';
 import type { AuditReport } from '../../../core/encryption/auditReport';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectMembers } from '../../../core/health/collectMembers';
+import { findRegistries } from '../../../core/health/findRegistries';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
-import { conditionOf, hasSharedEndpoint, needsOwnHost } from '../../../core/health/memberState';
-import {
-  type SaveProgress,
-  type SnapshotSource,
-  saveSnapshot,
-  snapshotSources,
-  sourceName,
-} from '../../../core/operations/saveSnapshot';
+import { conditionOf, hasSharedEndpoint, needsOwnHost } from '../../../core/health/quorum';
+import { type SaveProgress, saveSnapshot } from '../../../core/operations/saveSnapshot';
+import { type SnapshotSource, snapshotSources, sourceName } from '../../../core/operations/snapshotSources';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { bytesText, nameText } from '../../../report/messageText';

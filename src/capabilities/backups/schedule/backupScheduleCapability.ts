@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import { throwIfAborted } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { ShapeType } from '../../../core/base/shape';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
+import { findRegistries } from '../../../core/health/findRegistries';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/readableKeyspace';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';

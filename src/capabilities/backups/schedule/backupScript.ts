@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord, visible } from '../../../core/base/safeText';
-import { findServerFolder } from '../../../core/nodes/driver';
+import { shellWord } from '../../../core/base/shellQuoting';
+import { visible } from '../../../core/base/visibleText';
+import { findServerFolder } from '../../../core/nodes/nodePaths';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText } from '../../../report/messageText';
 

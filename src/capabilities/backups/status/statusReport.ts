@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { DamageReason, KineOrigin, SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
+import type { DamageReason } from '../../../core/snapshot/damageReport';
+import type { KineOrigin, SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
 import { buildTable } from '../../../report/buildTable';
 import { bytesText, keysText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';

@@ -3,22 +3,22 @@
 import { bytesFromText } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import type { ValueWork } from '../../../core/inspection/inspect';
 import {
   type CellMaker,
   type CellSettings,
   cellsTask,
   createCellMaker,
   type ObjectCells,
-  orderTask,
-} from '../../../core/inspection/valueTasks';
-import { readKey } from '../../../core/keyspace/keyReads';
+} from '../../../core/inspection/objectCells';
+import type { ValueWork } from '../../../core/inspection/valueMapper';
+import { orderTask } from '../../../core/inspection/valueTask';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
+import { readKey } from '../../../core/keyspace/readKey';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
+import { findBuiltInTable } from '../../../core/kubernetes/builtInTables';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { JsonValue } from '../../../core/kubernetes/json';
-import { findBuiltInTable } from '../../../core/kubernetes/kubectlTables';
 import { describeRegistryKey, registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { RunContext } from '../../capability';
 import { readPlaintext, readShownContent } from '../../keyContent';

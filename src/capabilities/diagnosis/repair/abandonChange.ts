@@ -2,18 +2,20 @@
 
 import * as l10n from '@vscode/l10n';
 import { distributionOf } from '../../../core/nodes/distributions';
-import type { NodeShell } from '../../../core/nodes/driver';
-import { nodeFolder } from '../../../core/nodes/driver';
-import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
-import { isOpen, listNodes, type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
+import { nodeFolder } from '../../../core/nodes/nodePaths';
+import type { NodeShell } from '../../../core/nodes/nodeShell';
 import {
   closeJournal,
   isPartlySwapped,
   type NodeChanges,
   readChanges,
   startApiServer,
-  withLocks,
-} from '../../../core/repair/runRepair';
+} from '../../../core/repair/abandonRepair';
+import { isOpen } from '../../../core/repair/earlierRepair';
+import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
+import { listNodes } from '../../../core/repair/repairPlan';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import { withLocks } from '../../../core/repair/runRepair';
 import { shortened } from '../../../report/messageText';
 import type { LongOutcome } from '../../longChange';
 import { writeRepairCommand } from './repairCommand';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/safeText';
-import { stoppedManifests } from '../../../core/nodes/driver';
+import { shellWord } from '../../../core/base/shellQuoting';
+import { stoppedManifests } from '../../../core/nodes/kubeadmLayout';
+import { startApiServer } from '../../../core/repair/abandonRepair';
 import { hasState, labelPeer } from '../../../core/repair/observedCluster';
-import type { RepairRefusal } from '../../../core/repair/repairPlan';
-import { startApiServer } from '../../../core/repair/runRepair';
+import type { RepairRefusal } from '../../../core/repair/repairRefusal';
 import { bytesText, shortened } from '../../../report/messageText';
 import { missingKeysText } from '../../backups/restoreGuide/restoreGuideView';
 import { adviseOnCompetingData } from '../competingData';

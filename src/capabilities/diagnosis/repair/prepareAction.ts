@@ -3,28 +3,22 @@
  * changes a node.
  */
 
-import type { NodeShell } from '../../../core/nodes/driver';
-import type { Peer } from '../../../core/nodes/nodeProfile';
-import { nameRun } from '../../../core/nodes/nodeProfile';
+import type { Peer } from '../../../core/nodes/nodeSetup';
+import type { NodeShell } from '../../../core/nodes/nodeShell';
+import { nameRun } from '../../../core/nodes/nodeStep';
+import { canCarryOut } from '../../../core/repair/earlierRepair';
+import { askGoneMachine, type MachineAnswer } from '../../../core/repair/goneMachines';
+import { isHealthy, type RepairAction, restoresBackup } from '../../../core/repair/nextAction';
 import {
-  askGoneMachine,
   isNameOf,
   isOnNode,
   isSamePeer,
   labelPeer,
   listSetups,
-  type MachineAnswer,
   type ObservedCluster,
 } from '../../../core/repair/observedCluster';
-import {
-  addUnseenMembers,
-  isHealthy,
-  planAction,
-  planNewCluster,
-  type RepairAction,
-  restoresBackup,
-} from '../../../core/repair/planRepair';
-import { canCarryOut, type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
+import { addUnseenMembers, planAction, planNewCluster } from '../../../core/repair/planRepair';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
 import {
   beginRun,
   continueRun,

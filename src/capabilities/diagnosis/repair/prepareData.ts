@@ -4,22 +4,18 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { throwIfUnexpected } from '../../../core/base/errors';
-import { parseEncryptionConfiguration } from '../../../core/encryption/configurationText';
 import type { EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
-import { writeScript } from '../../../core/nodes/distributions';
-import { chooseRevision, findEncryptionConfiguration } from '../../../core/nodes/driver';
-import type { NodeSetup } from '../../../core/nodes/nodeProfile';
-import type { Machine } from '../../../core/repair/observedCluster';
-import {
-  findApiServers,
-  hasState,
-  isOnNode,
-  listHosts,
-  type ObservedMember,
-} from '../../../core/repair/observedCluster';
+import { parseEncryptionConfiguration } from '../../../core/encryption/parseEncryptionConfiguration';
+import { findEncryptionConfiguration } from '../../../core/nodes/kubeadmLayout';
+import { writeScript } from '../../../core/nodes/nodeScript';
+import type { NodeSetup } from '../../../core/nodes/nodeSetup';
+import { chooseRevision } from '../../../core/nodes/planRestore';
+import type { Machine } from '../../../core/repair/machines';
+import { hasSurvivingFiles } from '../../../core/repair/nextAction';
+import { findApiServers } from '../../../core/repair/observeCluster';
+import { hasState, isOnNode, listHosts, type ObservedMember } from '../../../core/repair/observedCluster';
 import type { PreparedData } from '../../../core/repair/planRepair';
-import { hasSurvivingFiles } from '../../../core/repair/planRepair';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairPlan';
+import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
 import { isCertain, type RebuildAccount } from '../../../core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuildSnapshot';
 import type { ReportFinding } from '../../../report/reportView';

@@ -1,12 +1,13 @@
 /** A repair as a report: its cause, what it loses, and its steps. */
 
 import * as l10n from '@vscode/l10n';
-import { areCompared } from '../../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { lossesOfData } from '../../../core/diagnosis/finding';
+import { areCompared } from '../../../core/diagnosis/membership';
 import { distributionOf } from '../../../core/nodes/distributions';
-import { nodeFolder } from '../../../core/nodes/driver';
-import { addressOf } from '../../../core/nodes/nodeProfile';
+import { nodeFolder } from '../../../core/nodes/nodePaths';
+import { addressOf } from '../../../core/nodes/urlParts';
+import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
 import {
   findNamed,
   hasState,
@@ -16,8 +17,8 @@ import {
   listHosts,
   type ObservedCluster,
 } from '../../../core/repair/observedCluster';
-import { followAdvice, type RepairAction } from '../../../core/repair/planRepair';
-import type { RepairPlan, RepairRefusal } from '../../../core/repair/repairPlan';
+import type { RepairPlan } from '../../../core/repair/repairPlan';
+import type { RepairRefusal } from '../../../core/repair/repairRefusal';
 import type { PlannedStep, RepairRun } from '../../../core/repair/runRepair';
 import { buildTable } from '../../../report/buildTable';
 import type { Button, PlainButton } from '../../../report/buttons';

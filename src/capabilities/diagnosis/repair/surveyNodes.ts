@@ -6,20 +6,15 @@ import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { hasObstacle, lossesOfData } from '../../../core/diagnosis/finding';
 import type { Member } from '../../../core/diagnosis/knownMember';
 import { peerUrlOf } from '../../../core/diagnosis/knownMember';
-import { lockFile, lockSeconds, type NodeShell } from '../../../core/nodes/driver';
-import type { Peer } from '../../../core/nodes/nodeProfile';
+import { lockFile, lockSeconds } from '../../../core/nodes/nodePaths';
+import type { Peer } from '../../../core/nodes/nodeSetup';
+import type { NodeShell } from '../../../core/nodes/nodeShell';
+import { isOpen } from '../../../core/repair/earlierRepair';
+import { addKubernetesFacts, listMachines, type Machine } from '../../../core/repair/machines';
+import { hasSurvivingFiles } from '../../../core/repair/nextAction';
+import { observeCluster } from '../../../core/repair/observeCluster';
 import type { ObservedCluster } from '../../../core/repair/observedCluster';
-import {
-  addKubernetesFacts,
-  hasState,
-  isNameOf,
-  isOnNode,
-  listMachines,
-  type Machine,
-  observeCluster,
-} from '../../../core/repair/observedCluster';
-import { hasSurvivingFiles } from '../../../core/repair/planRepair';
-import { isOpen } from '../../../core/repair/repairPlan';
+import { hasState, isNameOf, isOnNode } from '../../../core/repair/observedCluster';
 import type { Journals } from '../../../core/repair/runRepair';
 import { shortened } from '../../../report/messageText';
 import type { RunContext } from '../../capability';

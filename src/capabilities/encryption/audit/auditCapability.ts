@@ -3,15 +3,15 @@ import { isRecord } from '../../../core/base/collections';
 import { list, type Shape, type ShapeType, text } from '../../../core/base/shape';
 import type { AuditOptions, AuditProgress } from '../../../core/encryption/auditEncryption';
 import type { AuditReport } from '../../../core/encryption/auditReport';
-import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/auditReport';
 import {
   configurationDigest,
   type EncryptionConfiguration,
   encryptsResource,
 } from '../../../core/encryption/encryptionConfiguration';
+import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/encryptionPolicy';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { settleAsFact } from '../../../core/health/healthFacts';
-import { needsOwnHost } from '../../../core/health/memberState';
+import { needsOwnHost } from '../../../core/health/quorum';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';

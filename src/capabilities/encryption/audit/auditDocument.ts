@@ -5,7 +5,7 @@
 import * as l10n from '@vscode/l10n';
 import type { AuditReport, PolicyRule } from '../../../core/encryption/auditReport';
 import { keyText } from '../../../core/keyspace/keyText';
-import { maxPastKeys } from '../../../core/keyspace/writeHistory';
+import { maxPastKeys } from '../../../core/keyspace/pastValues';
 import { buildTable } from '../../../report/buildTable';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';

@@ -2,10 +2,11 @@
 
 import { posix } from 'node:path';
 import { equalBytes } from '../../../core/base/bytes';
-import type { EncryptionPolicy } from '../../../core/encryption/auditReport';
-import { policyPrefixes, wasReadWhole } from '../../../core/encryption/auditReport';
+import { wasReadWhole } from '../../../core/encryption/auditReport';
 import { type EncryptionConfiguration, listEncryptedNames } from '../../../core/encryption/encryptionConfiguration';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
+import type { EncryptionPolicy } from '../../../core/encryption/encryptionPolicy';
+import { policyPrefixes } from '../../../core/encryption/encryptionPolicy';
+import { findRegistries } from '../../../core/health/findRegistries';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { currentStore, type Source } from '../../source';

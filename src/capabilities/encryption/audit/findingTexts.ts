@@ -9,7 +9,7 @@ import {
   unreadableEvidence,
 } from '../../../core/encryption/auditReport';
 import { keyText } from '../../../core/keyspace/keyText';
-import { objectCommands } from '../../../core/kubernetes/registryObjects';
+import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { patient } from '../../../report/etcdctlCommand';
 import { describeLastResort } from '../../../report/lastResort';
 import { firstNames, numberText, shortened } from '../../../report/messageText';

@@ -4,9 +4,10 @@
  */
 
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/safeText';
-import { usesPowerShell } from '../../../core/base/thisMachine';
-import type { KeyUseReport, RolloutStage } from '../../../core/encryption/keyUse';
+import { usesPowerShell } from '../../../core/base/localShell';
+import { shellWord } from '../../../core/base/shellQuoting';
+import type { KeyUseReport } from '../../../core/encryption/keyUse';
+import type { RolloutStage } from '../../../core/encryption/rolloutStage';
 import type { PlainButton } from '../../../report/buttons';
 import { numberTexts } from '../../../report/messageText';
 import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';

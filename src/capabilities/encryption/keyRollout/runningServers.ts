@@ -1,5 +1,5 @@
 import { textFromBytes } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 
 export const maxServers = 100;

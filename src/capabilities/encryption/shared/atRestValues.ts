@@ -1,5 +1,7 @@
-import type { Disposable, Event } from '../../../core/base/disposable';
-import type { KmsDecrypt, KmsKeyId, ProviderCheck } from '../../../core/encryption/atRestCiphers';
+import type { Disposable } from '../../../core/base/disposable';
+import type { Event } from '../../../core/base/emitter';
+import type { ProviderCheck } from '../../../core/encryption/keyCandidates';
+import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import type { AtRestNames } from '../../../core/kubernetes/atRestLabel';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 

@@ -1,6 +1,6 @@
 import { EtcdscopeError } from '../../../core/base/errors';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
-import type { ValueCodec } from '../../../core/writes/changePlan';
+import type { ValueCodec } from '../../../core/writes/valueCodec';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 import type { AtRest, OpenedValue } from './atRestValues';
 

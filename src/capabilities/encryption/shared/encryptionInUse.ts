@@ -3,7 +3,7 @@ import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkKeys';
+import { walkValues } from '../../../core/keyspace/walkValues';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryOfKey } from '../../../core/kubernetes/registryPath';

@@ -1,22 +1,18 @@
 import { getOrCreate } from '../../../core/base/collections';
-import type { Event } from '../../../core/base/disposable';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { Event } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../core/base/errors';
-import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/atRestCiphers';
-import {
-  candidatesFor,
-  decryptAtRest,
-  keysOfResource,
-  type ProviderCheck,
-  sealAtRest,
-} from '../../../core/encryption/atRestCiphers';
-import { withFirstKey } from '../../../core/encryption/configurationText';
+import { withFirstKey } from '../../../core/encryption/createEncryptionConfiguration';
+import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
+import { sealAtRest } from '../../../core/encryption/encryptAtRest';
 import {
   type EncryptionConfiguration,
   type GroupResource,
   hasKey,
   providersOf,
 } from '../../../core/encryption/encryptionConfiguration';
+import { candidatesFor, keysOfResource, type ProviderCheck } from '../../../core/encryption/keyCandidates';
+import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import { parseAtRest } from '../../../core/encryption/parseAtRest';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { CheckId, CheckOf } from '../../../core/health/checkHealth';
+import type { CheckId, CheckOf } from '../../../core/health/healthReport';
 import { nameCommand } from '../../../report/nameCommand';
 import type { ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';

@@ -5,9 +5,10 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { alwaysThreatensService, areaOfCheck, countStatuses } from '../../../core/health/checkHealth';
 import type { HealthArea } from '../../../core/health/checkResult';
-import { isProblem } from '../../../core/health/checkResult';
+import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
+import { countStatuses } from '../../../core/health/evaluateHealth';
+import { isProblem } from '../../../core/health/gradeStatus';
 import { firstNames } from '../../../report/messageText';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import type { HealthResult } from './healthOutcome';

@@ -1,8 +1,8 @@
 import type { EtcdscopeError } from '../../../core/base/errors';
-import type { HealthReport } from '../../../core/health/checkHealth';
 import type { CheckStatus } from '../../../core/health/checkResult';
 import type { HealthFacts } from '../../../core/health/healthFacts';
-import { isDown } from '../../../core/health/memberState';
+import type { HealthReport } from '../../../core/health/healthReport';
+import { isDown } from '../../../core/health/quorum';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 
 interface Checked {

@@ -1,6 +1,6 @@
 import { presentItems } from '../../../core/base/collections';
-import { visible } from '../../../core/base/safeText';
-import { countStatuses } from '../../../core/health/checkHealth';
+import { visible } from '../../../core/base/visibleText';
+import { countStatuses } from '../../../core/health/evaluateHealth';
 import { problemText } from '../../../report/errors/problemText';
 import { firstTexts } from '../../../report/messageText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';

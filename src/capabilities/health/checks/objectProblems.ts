@@ -1,17 +1,17 @@
 /** The part of Find Leftovers that is a finding of health. */
 
 import { emptyBytes } from '../../../core/base/bytes';
-import { withinDeadline } from '../../../core/base/concurrency';
-import { mapFact } from '../../../core/health/checkResult';
+import { withinDeadline } from '../../../core/base/timers';
+import { Deadline } from '../../../core/health/deadline';
 import {
   type Fact,
   type HealthFacts,
   known,
+  mapFact,
   notAsked,
   type ObjectProblems,
   settleAsFact,
 } from '../../../core/health/healthFacts';
-import { Deadline } from '../../../core/health/memberState';
 import type { LeftoverReason } from '../../../core/inspection/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import { compressedObjectsText } from '../../../report/compressedTexts';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { usesPowerShell } from '../../../core/base/thisMachine';
+import { usesPowerShell } from '../../../core/base/localShell';
 import type { Problem } from '../../../core/health/healthFacts';
-import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/judgeMembers';
+import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/measureLoad';
 import { buildTable } from '../../../report/buildTable';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { problemText } from '../../../report/errors/problemText';

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { parseRoute } from '../../../core/base/locations';
-import { failedMemberStatus } from '../../../core/health/checkResult';
+import { parseRoute } from '../../../core/base/routeName';
+import { failedMemberStatus } from '../../../core/health/gradeStatus';
 import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
+import { errorOf } from '../../../core/health/healthFacts';
 import { judgeMembers } from '../../../core/health/judgeMembers';
-import { errorOf, findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/memberState';
+import { findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health/healthFacts';
 import { readProblemOf } from '../../../core/health/judgeMembers';
-import { alarmOfError } from '../../../core/health/memberState';
+import { alarmOfError } from '../../../core/health/statusAlarms';
 import { problemText } from '../../../report/errors/problemText';
 import { adviseOnDefragmenting } from '../../../report/memberStateText';
 import type { NoteView } from '../../../report/membersView';

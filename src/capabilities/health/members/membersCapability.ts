@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { ShapeType } from '../../../core/base/shape';
-import { thresholdsWith } from '../../../core/health/checkResult';
 import { collectMembers } from '../../../core/health/collectMembers';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { hasUnhealthyMember } from '../../../core/health/judgeMembers';
+import { thresholdsWith } from '../../../core/health/thresholds';
 import { buildTable } from '../../../report/buildTable';
 import type { NoteView } from '../../../report/membersView';
 import type { ReportFinding, ReportView } from '../../../report/reportView';

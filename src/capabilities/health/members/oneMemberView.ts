@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { HealthThresholds } from '../../../core/health/checkResult';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import { readProblemOf } from '../../../core/health/judgeMembers';
+import { spaceOf } from '../../../core/health/memberSpace';
 import type { MemberState } from '../../../core/health/memberState';
-import { spaceOf } from '../../../core/health/memberState';
+import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
 import { describeMemberState } from '../../../report/memberStateText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';

@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checkResult';
+import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/gradeStatus';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
 import {
   findOutvoted,
   findUnavailable,
   hasUnhealthyMember,
-  isLeaderSlow,
   judgeMembers,
   readProblemOf,
 } from '../../../core/health/judgeMembers';
@@ -17,7 +16,8 @@ import {
   highestOf,
   isDown,
   unreachedPeers,
-} from '../../../core/health/memberState';
+} from '../../../core/health/quorum';
+import { isLeaderSlow } from '../../../core/health/slowLeader';
 import { proxyReadsText } from '../../../report/intermediaryText';
 import {
   adviseOnDefragmenting,

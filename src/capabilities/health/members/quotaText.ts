@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberState';
+import { spaceOf } from '../../../core/health/memberSpace';
 import { bytesText, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 

@@ -1,5 +1,5 @@
 import { presentItems } from '../../../core/base/collections';
-import type { MemberStatus } from '../../../core/etcd/clusterTypes';
+import type { MemberStatus } from '../../../core/etcd/memberStatus';
 import type { ClusterFacts, Problem } from '../../../core/health/healthFacts';
 import { type FactName, factNames, type MemberView } from '../../../report/membersView';
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { highestOf, spaceOf } from '../../../core/health/memberState';
+import { spaceOf } from '../../../core/health/memberSpace';
+import { highestOf } from '../../../core/health/quorum';
 import type { TileView } from '../../../report/membersView';
 import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { isRefused, memberIdText, memberName, readTimeText } from '../../memberFacts';

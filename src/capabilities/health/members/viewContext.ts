@@ -1,5 +1,6 @@
-import type { HealthThresholds, Limit } from '../../../core/health/checkResult';
-import { grade } from '../../../core/health/checkResult';
+import type { Limit } from '../../../core/health/checkResult';
+import { grade } from '../../../core/health/gradeStatus';
+import type { HealthThresholds } from '../../../core/health/thresholds';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
 import type { Level } from '../../../report/verdict';
 import { levelOfStatus } from '../../../report/verdictLevels';

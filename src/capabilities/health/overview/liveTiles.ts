@@ -1,12 +1,13 @@
 /** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
 
 import * as l10n from '@vscode/l10n';
-import type { CheckId } from '../../../core/health/checkHealth';
-import { type ThresholdChanges, thresholdsWith } from '../../../core/health/checkResult';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
+import type { CheckId } from '../../../core/health/healthReport';
 import { findOutvoted, findUnavailable, judgeMembers } from '../../../core/health/judgeMembers';
+import { spaceOf } from '../../../core/health/memberSpace';
 import type { MemberState } from '../../../core/health/memberState';
-import { hasAlarm, spaceOf } from '../../../core/health/memberState';
+import { hasAlarm } from '../../../core/health/quorum';
+import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
 import { describeCorruptAlarm } from '../../../report/memberStateText';
 import { bytesText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';

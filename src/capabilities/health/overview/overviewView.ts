@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { CheckId } from '../../../core/health/checkHealth';
-import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkHealth';
-import type { HealthArea, ThresholdChanges } from '../../../core/health/checkResult';
-import { isProblem } from '../../../core/health/checkResult';
+import type { HealthArea } from '../../../core/health/checkResult';
+import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkTraits';
+import { isProblem } from '../../../core/health/gradeStatus';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
-import { conditionOf } from '../../../core/health/memberState';
+import type { CheckId } from '../../../core/health/healthReport';
+import { conditionOf } from '../../../core/health/quorum';
+import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';

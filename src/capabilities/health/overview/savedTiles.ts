@@ -1,7 +1,7 @@
 /** The tiles that show what an earlier check has found, and how long ago. */
 
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '../../../core/health/checkResult';
+import { isProblem } from '../../../core/health/gradeStatus';
 import type { KubernetesFacts } from '../../../core/health/healthFacts';
 import { ageText, durationText, numberTexts } from '../../../report/messageText';
 import type { ReportAction, ReportTile } from '../../../report/reportView';

@@ -1,13 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import { groupBy, presentItems } from '../../../core/base/collections';
-import { yieldIfDue } from '../../../core/base/concurrency';
 import { EtcdscopeError, throwIfAborted } from '../../../core/base/errors';
+import { yieldIfDue } from '../../../core/base/eventLoop';
 import type { ShapeType } from '../../../core/base/shape';
-import { currentRevision } from '../../../core/keyspace/keyReads';
 import { keyText } from '../../../core/keyspace/keyText';
-import { fieldHistory, fieldName, leafPaths } from '../../../core/kubernetes/fieldBlame';
+import { currentRevision } from '../../../core/keyspace/readKey';
 import { isCompanion } from '../../../core/kubernetes/fieldChanges';
+import { fieldHistory, fieldName, leafPaths } from '../../../core/kubernetes/fieldHistory';
 import { writeJson } from '../../../core/kubernetes/renderValue';
 import { buildTable } from '../../../report/buildTable';
 import { compressedObjectText } from '../../../report/compressedTexts';

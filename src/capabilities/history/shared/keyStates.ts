@@ -1,17 +1,17 @@
 /** Reads the values that a key had since it was created, from its own keyspace and from files of the same cluster. */
 import { equalBytes } from '../../../core/base/bytes';
-import { yieldIfDue } from '../../../core/base/concurrency';
 import { throwIfAborted } from '../../../core/base/errors';
+import { yieldIfDue } from '../../../core/base/eventLoop';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey, readPast } from '../../../core/keyspace/keyReads';
+import { readKey, readPast } from '../../../core/keyspace/readKey';
 import type { TimeSpan } from '../../../core/keyspace/revisionClock';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
 import type { FoundUser } from '../../../core/kubernetes/auditLog';
-import type { FieldManager } from '../../../core/kubernetes/describeChange';
-import { maxCreationDelay } from '../../../core/kubernetes/describeChange';
-import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/fieldBlame';
 import { compareObjects, isCompanion } from '../../../core/kubernetes/fieldChanges';
 import { isJsonObject } from '../../../core/kubernetes/json';
+import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/objectState';
+import type { FieldManager } from '../../../core/kubernetes/writeOrigin';
+import { maxCreationDelay } from '../../../core/kubernetes/writeOrigin';
 import { timeOfRevision } from '../../revisionTimes';
 import type { Source } from '../../source';
 import { type AuditContext, usersOf } from '../auditUsers';

@@ -1,6 +1,6 @@
+import { isAlarming, isStoppedController } from '../../../core/inspection/alarmingChanges';
 import type { ChangeTimeline, TimelineLine, TimelineProblem } from '../../../core/inspection/changeTimeline';
-import { isAlarming, isStoppedController } from '../../../core/inspection/concern';
-import type { Waiting } from '../../../core/inspection/whatChanged';
+import type { Waiting } from '../../../core/inspection/findWaiting';
 import type { Level } from '../../../report/verdict';
 import { subjectText } from '../../../report/whatChangedTexts';
 

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../../../core/base/collections';
+import { isStoppedController } from '../../../core/inspection/alarmingChanges';
 import type {
   ChangeTimeline,
   TimelineLine,
@@ -7,8 +8,7 @@ import type {
   TimelineWrite,
 } from '../../../core/inspection/changeTimeline';
 import { canBeEarlier } from '../../../core/inspection/changeTimeline';
-import { isStoppedController } from '../../../core/inspection/concern';
-import type { Waiting } from '../../../core/inspection/whatChanged';
+import type { Waiting } from '../../../core/inspection/findWaiting';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { ButtonAbout, PlainButton, RefineButton } from '../../../report/buttons';
 import { unrecordedReason } from '../../../report/changeWords';

@@ -1,22 +1,20 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../../core/base/errors';
-import { type KeyValue, prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { KeyValue } from '../../../core/base/keyValue';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
-import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../../core/keyspace/keyReads';
+import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
-import {
-  applyChanges,
-  expectedState,
-  ignoringStatus,
-  isAsShown,
-  knownStatesOf,
-  sparedKeys,
-  writeIgnoringStatus,
-} from '../../../core/writes/applyChanges';
+import { applyChanges } from '../../../core/writes/applyChanges';
 import { journaled } from '../../../core/writes/changeJournal';
-import { type ChangePlan, holdsWatchedObjects, type Rebase, withCurrentStates } from '../../../core/writes/changePlan';
-import { planDeletion } from '../../../core/writes/undo';
+import { type ChangePlan, type Rebase, withCurrentStates } from '../../../core/writes/changePlan';
+import { ignoringStatus, isAsShown, writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
+import { holdsWatchedObjects } from '../../../core/writes/distinctRevisions';
+import { knownStatesOf } from '../../../core/writes/knownStates';
+import { planDeletion } from '../../../core/writes/planDeletion';
+import { sparedKeys } from '../../../core/writes/sparedKeys';
+import { expectedState } from '../../../core/writes/writeAttempts';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { quoted } from '../../../report/keyInput';
 import { keysText, numberText, shortened } from '../../../report/messageText';

@@ -1,18 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { concatBytes, emptyBytes } from '../../../core/base/bytes';
-import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import { sampleKeys } from '../../../core/keyspace/keyReads';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { CallOptions } from '../../../core/base/keyValue';
+import { sampleKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LeftKeys } from '../../../core/writes/applyChanges';
 import type { MoveRequest } from '../../../core/writes/changeJournal';
 import { journaled } from '../../../core/writes/changeJournal';
-import {
-  type CopyRewrite,
-  isRepeatable,
-  type MoveReport,
-  moveConflicts,
-  moveKeys,
-} from '../../../core/writes/moveKeys';
+import { moveConflicts } from '../../../core/writes/moveConflicts';
+import { type CopyRewrite, isRepeatable, type MoveReport, moveKeys } from '../../../core/writes/moveKeys';
 import { quoted } from '../../../report/keyInput';
 import { firstTexts, keysText } from '../../../report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';

@@ -1,20 +1,15 @@
 import { textFromBytes } from '../../../core/base/bytes';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/builtInTables';
 import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
-import {
-  corruptedObjectAt,
-  decodeValue,
-  decodeValueMetadata,
-  isForeign,
-  looksCutOff,
-} from '../../../core/kubernetes/decodeValue';
+import { corruptedObjectAt, isForeign, looksCutOff } from '../../../core/kubernetes/corruptedValue';
+import { decodeValue, decodeValueMetadata } from '../../../core/kubernetes/decodeValue';
+import { FieldSelection } from '../../../core/kubernetes/fieldSelection';
+import { isUndecodable } from '../../../core/kubernetes/fieldTypes';
 import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
-import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/kubectlTables';
-import { isUndecodable } from '../../../core/kubernetes/objectParts';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
-import { FieldSelection } from '../../../core/kubernetes/schema';
 import { isSecretText, wholeObject } from '../../../core/kubernetes/shownValue';
 import type { ObjectSummary } from '../../../core/kubernetes/tableLayout';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';

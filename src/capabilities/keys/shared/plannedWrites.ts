@@ -7,11 +7,12 @@ import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { MoveRequest } from '../../../core/writes/changeJournal';
-import { pagesBelow, readPages, readTogether } from '../../../core/writes/changePlan';
-import type { Rewrite, RewriteRequest } from '../../../core/writes/moveKeys';
+import { readTogether } from '../../../core/writes/changePlan';
+import { pagesBelow, readPages } from '../../../core/writes/keyPages';
 import { type CopyRewrite, obstacleTo } from '../../../core/writes/moveKeys';
-import { readStates } from '../../../core/writes/objectIdentities';
 import type { RestorationPlan } from '../../../core/writes/restoration';
+import type { Rewrite, RewriteRequest } from '../../../core/writes/rewriteValues';
+import { readStates } from '../../../core/writes/usableStates';
 import type { CheckedWrite } from '../../values/shared/writeHazards';
 import type { UndoableWrite } from './undoableWrite';
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { HealthCheck } from '../../../core/health/checkHealth';
+import type { HealthCheck } from '../../../core/health/healthReport';
 import { assumeSetup } from '../../../core/nodes/distributions';
 import type { EtcdUpgradeReport } from '../../../core/operations/checkEtcdUpgrade';
 import type { PlainButton } from '../../../report/buttons';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import type { Shape } from '../../../core/base/shape';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
+import { findRegistries } from '../../../core/health/findRegistries';
 import { checkedOn } from '../../../core/inspection/removedVersions.generated';
 import { storedVersions } from '../../../core/inspection/storedVersions';
 import type { ObjectsButton } from '../../../report/foundObjects';

@@ -1,7 +1,7 @@
 import { bytesFromText } from '../../../core/base/bytes';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/readableKeyspace';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
 

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { batchesOf, presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/safeText';
-import { keepingBytes, usesPowerShell } from '../../../core/base/thisMachine';
+import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
+import { shellWord } from '../../../core/base/shellQuoting';
 import type { CustomResourceVersions } from '../../../core/inspection/storedVersions';
-import { isResourceName, objectCommands } from '../../../core/kubernetes/registryObjects';
+import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
+import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { compressedObjectsText } from '../../../report/compressedTexts';
 import { counted, type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';

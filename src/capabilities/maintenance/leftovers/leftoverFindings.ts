@@ -5,13 +5,13 @@ import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../co
 import { hideCredentials } from '../../../core/kubernetes/hideCredentials';
 import {
   clearStatusCommand,
-  describeStoredKey,
   finalizeCommand,
   isPlainName,
   listCommand,
   namedByKubectl,
   objectCommands,
-} from '../../../core/kubernetes/registryObjects';
+} from '../../../core/kubernetes/kubectlCommands';
+import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { namesOf } from '../../../report/keyInput';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
+import { findRegistries } from '../../../core/health/findRegistries';
 import { keyText } from '../../../core/keyspace/keyText';
 import { compressedObjectsText } from '../../../report/compressedTexts';
 import { csvFromRows } from '../../../report/writers/dataFormats';

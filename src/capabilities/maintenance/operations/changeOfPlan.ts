@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
 import type { Plan } from '../../../core/operations/plan';
-import { interruptedRun } from '../../../core/operations/plan';
+import { interruptedRun } from '../../../core/operations/planJournal';
 import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
 import { runPlan } from '../../../core/operations/runPlan';
 import type { Button } from '../../../report/buttons';

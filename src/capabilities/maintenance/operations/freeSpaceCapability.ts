@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { ShapeType } from '../../../core/base/shape';
-import { collectFacts } from '../../../core/health/checkHealth';
+import { collectFacts } from '../../../core/health/collectFacts';
 import { type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
 import { field, inputOf } from '../../capability';
 import type { ClusterSource } from '../../source';

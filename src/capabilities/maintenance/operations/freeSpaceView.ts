@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { smallestQuota } from '../../../core/health/memberState';
+import { smallestQuota } from '../../../core/health/memberSpace';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
 import type { FreeSpacePlan, PlanObstacle, SpaceForecast } from '../../../core/operations/planFreeSpace';
 import type { PlanReport, StepReport } from '../../../core/operations/runPlan';

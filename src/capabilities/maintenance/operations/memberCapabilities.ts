@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { type ClusterFacts, type HealthFacts, settleAsFact } from '../../../core/health/healthFacts';
-import { membersWithoutNode } from '../../../core/health/kubernetesFacts';
+import { membersWithoutNode } from '../../../core/health/membersWithoutNode';
 import type { MemberChange } from '../../../core/operations/plan';
 import { type MemberPlan, planMemberChange } from '../../../core/operations/planMembers';
 import type { StepReport } from '../../../core/operations/runPlan';

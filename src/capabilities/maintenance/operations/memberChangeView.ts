@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { writeCommands } from '../../../core/nodes/distributions';
-import type { NodeStep } from '../../../core/nodes/nodeProfile';
+import { writeCommands } from '../../../core/nodes/nodeScript';
+import type { NodeStep } from '../../../core/nodes/nodeStep';
 import type { PlanMember, PlanStep } from '../../../core/operations/plan';
 import { votesOf } from '../../../core/operations/plan';
 import type { MemberObstacle, MemberPlan } from '../../../core/operations/planMembers';

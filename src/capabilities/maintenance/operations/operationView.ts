@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { JournalEntry, Plan } from '../../../core/operations/plan';
+import type { Plan } from '../../../core/operations/plan';
+import type { JournalEntry } from '../../../core/operations/planJournal';
 import type { PlanReport, StepReport } from '../../../core/operations/runPlan';
 import type { Button } from '../../../report/buttons';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';

@@ -2,12 +2,14 @@
 
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectMembers } from '../../../core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { conditionOf, spaceOf } from '../../../core/health/memberState';
+import { spaceOf } from '../../../core/health/memberSpace';
+import { conditionOf } from '../../../core/health/quorum';
+import { checkPlan } from '../../../core/operations/awaitCluster';
 import type { Plan, PlanStep } from '../../../core/operations/plan';
-import { checkPlan, requireOwnEndpoints } from '../../../core/operations/plan';
+import { requireOwnEndpoints } from '../../../core/operations/planConditions';
 import { defragmentations, dispensableMembers, maintenancePlanOf } from '../../../core/operations/planFreeSpace';
 import type { PlanReport } from '../../../core/operations/runPlan';
 import { goodIfSeen } from '../../../report/verdict';

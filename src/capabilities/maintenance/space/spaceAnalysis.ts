@@ -1,5 +1,6 @@
-import type { HealthCheck } from '../../../core/health/checkHealth';
-import type { SpaceReport, Totals } from '../../../core/inspection/measureSpace';
+import type { HealthCheck } from '../../../core/health/healthReport';
+import type { SpaceReport } from '../../../core/inspection/measureSpace';
+import type { Totals } from '../../../core/inspection/spaceTotals';
 
 /** The space of a database file, as the member with the least space left reports it. Bytes. */
 export interface DatabaseSpace {

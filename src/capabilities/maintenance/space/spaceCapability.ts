@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { largeObjects } from '../../../core/health/checkFindings';
-import { collectFacts, collectKineFacts, spaceConcern } from '../../../core/health/checkHealth';
-import { nearRequestLimit } from '../../../core/health/checkResult';
+import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberState';
-import type { Area, Totals } from '../../../core/inspection/measureSpace';
+import { largeObjects } from '../../../core/health/largeObjectsCheck';
+import { spaceOf } from '../../../core/health/memberSpace';
+import { spaceConcern } from '../../../core/health/spaceConcern';
+import { nearRequestLimit } from '../../../core/health/thresholds';
 import { measureSpace } from '../../../core/inspection/measureSpace';
+import type { Area, Totals } from '../../../core/inspection/spaceTotals';
 import { keyText } from '../../../core/keyspace/keyText';
 import { prefixesOfBoth } from '../../../core/kubernetes/registryObjects';
 import { textLanguage } from '../../../report/messageText';

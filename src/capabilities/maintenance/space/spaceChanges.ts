@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { SpaceReport } from '../../../core/inspection/measureSpace';
-import { nothing, type PrefixTotals, type Totals } from '../../../core/inspection/measureSpace';
+import { nothing, type PrefixTotals, type Totals } from '../../../core/inspection/spaceTotals';
 import { keyText } from '../../../core/keyspace/keyText';
 import { buildTable } from '../../../report/buildTable';
 import { shownKey } from '../../../report/keyInput';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Area } from '../../../core/inspection/measureSpace';
+import type { Area } from '../../../core/inspection/spaceTotals';
 import { roomyQuotaUse } from '../../../core/operations/plan';
 import { shownKey } from '../../../report/keyInput';
 import { bytesText, durationText, nameText, numberText, textLanguage } from '../../../report/messageText';

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { Area, RankedKey, SpaceCause, SpaceReport, Totals } from '../../../core/inspection/measureSpace';
+import type { RankedKey, SpaceCause, SpaceReport } from '../../../core/inspection/measureSpace';
+import type { Area, Totals } from '../../../core/inspection/spaceTotals';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { buildTable } from '../../../report/buildTable';

@@ -2,23 +2,23 @@
 
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
-import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { CallOptions } from '../../../core/base/keyValue';
+import { type CompareProgress, compareKeyspaces, type KeyDifference } from '../../../core/keyspace/compareKeyspaces';
+import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { limitedReader } from '../../../core/keyspace/limitedReader';
 import {
-  type CompareProgress,
-  compareKeyspaces,
-  type KeyDifference,
   mappedKey,
   mappedReader,
   mappedSpans,
   type PrefixMapping,
   reversedMapping,
-} from '../../../core/keyspace/compareKeyspaces';
-import type { Span } from '../../../core/keyspace/keyspaceReader';
-import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { commonParts, limitedReader } from '../../../core/keyspace/readableKeyspace';
+} from '../../../core/keyspace/prefixMapping';
+import { commonParts } from '../../../core/keyspace/readableKeyspace';
+import type { Span } from '../../../core/keyspace/spans';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { ValueCodec } from '../../../core/writes/changePlan';
-import { sameExceptUids } from '../../../core/writes/restoration';
+import { sameExceptUids } from '../../../core/writes/sameExceptUids';
+import type { ValueCodec } from '../../../core/writes/valueCodec';
 import type { RunContext } from '../../capability';
 import { prefixesOfSources } from '../../knownRegistries';
 import { areSameClusters } from '../../sameCluster';

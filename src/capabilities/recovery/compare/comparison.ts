@@ -1,5 +1,5 @@
-import { nameRoute } from '../../../core/base/locations';
-import { isLoopbackUrl } from '../../../core/base/thisMachine';
+import { isLoopbackUrl } from '../../../core/base/localAddresses';
+import { nameRoute } from '../../../core/base/routeName';
 import { type ConnectionConfiguration, sshHosts } from '../../../report/connectionConfiguration';
 import type { Source } from '../../source';
 import { type SourceFacts, sourceFacts } from '../../sourceFacts';

@@ -1,6 +1,6 @@
 import { equalBytes, startsWithBytes } from '../../../core/base/bytes';
-import { mappedKey, type PrefixMapping, reversedMapping } from '../../../core/keyspace/compareKeyspaces';
-import type { HeldStates } from '../../../core/keyspace/writeHistory';
+import type { HeldStates } from '../../../core/keyspace/heldStates';
+import { mappedKey, type PrefixMapping, reversedMapping } from '../../../core/keyspace/prefixMapping';
 import { isInNamespace, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 

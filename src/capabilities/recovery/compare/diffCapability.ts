@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { ShapeType } from '../../../core/base/shape';
-import { countKeys } from '../../../core/keyspace/keyReads';
+import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
 import { prefixFromInput } from '../../../report/keyInput';

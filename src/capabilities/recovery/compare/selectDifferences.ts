@@ -3,7 +3,7 @@
 import { compareBytes, emptyBytes } from '../../../core/base/bytes';
 import { getOrCreate, groupBy } from '../../../core/base/collections';
 import type { DifferenceKind } from '../../../core/keyspace/compareKeyspaces';
-import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/keyPattern';
+import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { DescribedChange } from '../../../core/kubernetes/describeChange';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';

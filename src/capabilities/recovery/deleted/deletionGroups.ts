@@ -7,16 +7,13 @@ import type { CallOptions } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { kindOfKey } from '../../../core/kubernetes/objectKinds';
+import { replaceOpaque } from '../../../core/kubernetes/opaqueText';
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { isSecretPath, replaceOpaque } from '../../../core/kubernetes/secretNames';
-import {
-  linksOf,
-  type ObjectLinks,
-  publishedNames,
-  usableStates,
-  whatItDependsOn,
-} from '../../../core/writes/objectIdentities';
+import { isSecretPath } from '../../../core/kubernetes/secretNames';
+import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/objectLinks';
+import { publishedNames } from '../../../core/writes/returningObject';
+import { usableStates } from '../../../core/writes/usableStates';
 import { shownKey } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import { objectText } from '../../../report/whatChangedTexts';

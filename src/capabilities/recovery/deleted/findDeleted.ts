@@ -3,10 +3,11 @@
 import { throwUnless } from '../../../core/base/errors';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { CompareProgress } from '../../../core/keyspace/compareKeyspaces';
-import { readPast } from '../../../core/keyspace/keyReads';
+import { type DeletedKey, type Deletion, deletedKeys, keysDeletedLater } from '../../../core/keyspace/deletedKeys';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { type DeletedKey, type Deletion, deletedKeys, keysDeletedLater } from '../../../core/keyspace/liveHistory';
-import { isReadable, limitedReader } from '../../../core/keyspace/readableKeyspace';
+import { limitedReader } from '../../../core/keyspace/limitedReader';
+import { isReadable } from '../../../core/keyspace/readableKeyspace';
+import { readPast } from '../../../core/keyspace/readKey';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { ShapeType } from '../../../core/base/shape';
-import type { HeldStates } from '../../../core/keyspace/writeHistory';
+import type { HeldStates } from '../../../core/keyspace/heldStates';
 import { addEtcdPrefixes, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { sshHosts } from '../../../report/connectionConfiguration';
 import { prefixFromInput } from '../../../report/keyInput';

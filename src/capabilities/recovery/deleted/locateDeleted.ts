@@ -2,9 +2,9 @@
 
 import * as l10n from '@vscode/l10n';
 import type { CompareProgress } from '../../../core/keyspace/compareKeyspaces';
+import type { HeldStates } from '../../../core/keyspace/heldStates';
 import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { HeldStates } from '../../../core/keyspace/writeHistory';
 import { withCurrentStates } from '../../../core/writes/changePlan';
 import { numberText } from '../../../report/messageText';
 import { gapSentence } from '../../completeness';

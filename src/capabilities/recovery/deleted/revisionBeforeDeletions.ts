@@ -1,11 +1,12 @@
 import { batchesOf } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
-import { readPast } from '../../../core/keyspace/keyReads';
+import type { DeletedKey } from '../../../core/keyspace/deletedKeys';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { DeletedKey } from '../../../core/keyspace/liveHistory';
+import { readPast } from '../../../core/keyspace/readKey';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { readTogether } from '../../../core/writes/changePlan';
-import { beforeDeletion, whatItDependsOn } from '../../../core/writes/objectIdentities';
+import { whatItDependsOn } from '../../../core/writes/objectLinks';
+import { beforeDeletion } from '../../../core/writes/usableStates';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 

@@ -1,8 +1,8 @@
 /** Searches a source and further files for deleted keys. */
 
 import { throwIfAborted } from '../../../core/base/errors';
+import type { HeldStates } from '../../../core/keyspace/heldStates';
 import type { TimeSpan } from '../../../core/keyspace/revisionClock';
-import type { HeldStates } from '../../../core/keyspace/writeHistory';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { plainSentence } from '../../../report/errors/plainSentence';
 import { nameText } from '../../../report/messageText';

@@ -6,7 +6,7 @@ import type { CallOptions } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { TimeSpan } from '../../../core/keyspace/revisionClock';
-import { searchKeys } from '../../../core/keyspace/walkKeys';
+import { searchKeys } from '../../../core/keyspace/searchKeys';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { collectPage, type Listed } from '../../listed';

@@ -1,5 +1,5 @@
 import type { CallOptions } from '../../../core/base/keyValue';
-import { readPast } from '../../../core/keyspace/keyReads';
+import { readPast } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { timeAt } from '../../../core/kubernetes/json';
 import type { FileSource } from '../../source';

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { delimitersFrom } from '../../../core/keyspace/keyPattern';
+import { delimitersFrom } from '../../../core/keyspace/delimiters';
 import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
 import { filesOf } from '../../backups/shared/earlierMoment';
 import { type Capability, inputOf, jsonFormat } from '../../capability';

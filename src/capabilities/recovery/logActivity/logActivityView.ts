@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import { groupBy, presentItems } from '../../../core/base/collections';
-import { shellWord } from '../../../core/base/safeText';
+import { shellWord } from '../../../core/base/shellQuoting';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { TimeSpan } from '../../../core/keyspace/revisionClock';
 import { buildTable } from '../../../report/buildTable';

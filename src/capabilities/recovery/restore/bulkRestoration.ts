@@ -1,16 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import { prefixRange } from '../../../core/base/keyValue';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
-import { readKey, readPast } from '../../../core/keyspace/keyReads';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { keyText } from '../../../core/keyspace/keyText';
+import { readKey, readPast } from '../../../core/keyspace/readKey';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
-import { settleChanges } from '../../../core/writes/applyChanges';
 import { journaled } from '../../../core/writes/changeJournal';
 import { mustStay } from '../../../core/writes/checkRestored';
-import { hasApiServer, valueToWrite, withLaterGeneration } from '../../../core/writes/objectIdentities';
 import {
   carryOutRestoration,
   type FormerKey,
@@ -18,6 +16,9 @@ import {
   type RestorationPlan,
 } from '../../../core/writes/restoration';
 import { findObstacles, type Obstacles } from '../../../core/writes/restoreObstacles';
+import { hasApiServer } from '../../../core/writes/runningApiServers';
+import { settleChanges } from '../../../core/writes/settleChanges';
+import { valueToWrite, withLaterGeneration } from '../../../core/writes/valueToWrite';
 import { changeWords, unreadText, withoutCompanions } from '../../../report/changeWords';
 import { namesOf, quoted } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';

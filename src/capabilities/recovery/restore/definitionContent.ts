@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, equalBytes } from '../../../core/base/bytes';
 import type { CallOptions } from '../../../core/base/keyValue';
-import { readKey } from '../../../core/keyspace/keyReads';
+import { readKey } from '../../../core/keyspace/readKey';
 import { objectsAt, textAt } from '../../../core/kubernetes/json';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import { formerFacts } from '../../../core/writes/objectIdentities';
+import { formerFacts } from '../../../core/writes/objectLinks';
 import { namesOf } from '../../../report/keyInput';
 import { gapSentence } from '../../completeness';
 import type { ChangedCluster } from '../../keys/shared/changedCluster';

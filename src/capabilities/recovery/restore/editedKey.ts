@@ -2,9 +2,9 @@
 
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
-import { readKey } from '../../../core/keyspace/keyReads';
 import { keyText } from '../../../core/keyspace/keyText';
-import { oldestRevision } from '../../../core/keyspace/liveHistory';
+import { oldestRevision } from '../../../core/keyspace/oldestRevision';
+import { readKey } from '../../../core/keyspace/readKey';
 import { compareObjects, nameOfElement } from '../../../core/kubernetes/fieldChanges';
 import {
   type FieldPath,
@@ -15,9 +15,9 @@ import {
   objectAt,
   withValueAt,
 } from '../../../core/kubernetes/json';
-import { hasSameDesiredState } from '../../../core/kubernetes/proposals';
+import { hasSameDesiredState } from '../../../core/kubernetes/omittedFields';
 import { writeJson } from '../../../core/kubernetes/renderValue';
-import { factsIn } from '../../../core/writes/objectIdentities';
+import { factsIn } from '../../../core/writes/objectLinks';
 import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import type { RunContext } from '../../capability';

@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes, emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { ShapeType } from '../../../core/base/shape';
-import { readKey } from '../../../core/keyspace/keyReads';
+import { readKey } from '../../../core/keyspace/readKey';
 import { namespaceOfKey, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { linksOf } from '../../../core/writes/objectIdentities';
+import { linksOf } from '../../../core/writes/objectLinks';
 import { keyFromInput, namesOf, prefixFromInput } from '../../../report/keyInput';
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, refusedChange } from '../../clusterChange';

@@ -2,7 +2,8 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { corruptions, isBeingDeleted, isJsonObject, textAt } from '../../../core/kubernetes/json';
+import { corruptions } from '../../../core/kubernetes/decodingProblem';
+import { isBeingDeleted, isJsonObject, textAt } from '../../../core/kubernetes/json';
 import { isKnownKind } from '../../../core/kubernetes/objectKinds';
 import { namesOf } from '../../../report/keyInput';
 import type { Lines } from '../../clusterChange';

@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import type { VolumeState } from '../../../core/writes/objectIdentities';
-import type { AddressConflict, Obstacles } from '../../../core/writes/restoreObstacles';
+import type { AddressConflict } from '../../../core/writes/addressConflicts';
+import type { Obstacles } from '../../../core/writes/restoreObstacles';
+import type { VolumeState } from '../../../core/writes/returningObject';
 import { namesOf } from '../../../report/keyInput';
 import { keysText, nameText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';

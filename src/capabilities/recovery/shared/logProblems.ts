@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { SnapshotStore } from '../../../core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../core/snapshot/snapshotStore';
 import type { WriteAheadLog } from '../../../core/snapshot/writeAheadLog';
 import { quoted } from '../../../report/keyInput';
 import { numberText } from '../../../report/messageText';

@@ -1,6 +1,7 @@
-import { yieldIfDue } from '../../../core/base/concurrency';
-import { prefixRange } from '../../../core/base/keyValue';
-import type { CachedPage, CachedReading } from '../../../core/keyspace/keyCache';
+import { yieldIfDue } from '../../../core/base/eventLoop';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { CachedPage } from '../../../core/keyspace/cachedPage';
+import type { CachedReading } from '../../../core/keyspace/keyCache';
 import { clipped } from '../../../core/keyspace/readCached';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';

@@ -1,9 +1,10 @@
+import { corruptedObjectAt } from '../../../core/kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { corruptedObjectAt } from '../../../core/kubernetes/decodeValue';
+import { hasWrongFieldType } from '../../../core/kubernetes/fieldTypes';
+import { isHelmConfigMap } from '../../../core/kubernetes/helmRelease';
 import type { MessageType } from '../../../core/kubernetes/messageType';
 import type { Notation } from '../../../core/kubernetes/notation';
-import { isHelmConfigMap, kindOfResource } from '../../../core/kubernetes/objectKinds';
-import { hasWrongFieldType } from '../../../core/kubernetes/objectParts';
+import { kindOfResource } from '../../../core/kubernetes/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 
 /**

@@ -3,16 +3,16 @@
 import { randomUUID } from 'node:crypto';
 import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { startsOfLines } from '../../../core/base/regularFile';
+import { startsOfLines } from '../../../core/base/textLines';
 import { keyText } from '../../../core/keyspace/keyText';
+import { entriesOf, type ShownEntry, withEntry } from '../../../core/kubernetes/dataEntries';
 import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { kubernetesTime, withManager } from '../../../core/kubernetes/fieldBlame';
 import type { BrokenText } from '../../../core/kubernetes/findBrokenText';
 import type { JsonObject } from '../../../core/kubernetes/json';
 import { type ChangedFields, mergeChanges } from '../../../core/kubernetes/mergeChanges';
-import { bytesFromNotation, findPlainJson } from '../../../core/kubernetes/notation';
-import { entriesOf, type ShownEntry, withEntry } from '../../../core/kubernetes/objectParts';
+import { bytesFromNotation } from '../../../core/kubernetes/notation';
+import { findPlainJson } from '../../../core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { renderJson } from '../../../core/kubernetes/renderValue';
 import { wholeObject } from '../../../core/kubernetes/shownValue';
@@ -25,7 +25,8 @@ import {
   writeJsonLikeInThread,
 } from '../../../core/kubernetes/textThread';
 import { packValue, unpackValue } from '../../../core/kubernetes/unpackValue';
-import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../../core/writes/applyChanges';
+import { kubernetesTime, withManager } from '../../../core/kubernetes/withManager';
+import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../../core/writes/concurrentChanges';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 import { keepLineEndings } from '../lineEndings';
 import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';

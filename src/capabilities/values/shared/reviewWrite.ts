@@ -5,14 +5,14 @@
 
 import * as l10n from '@vscode/l10n';
 import { throwUnless } from '../../../core/base/errors';
+import { removalOf } from '../../../core/inspection/kubernetesReleases';
 import { newestRelease } from '../../../core/inspection/removedVersions.generated';
-import { removalOf } from '../../../core/inspection/storedVersions';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../../core/kubernetes/describeChange';
-import { placeOfKey } from '../../../core/kubernetes/editError';
+import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../../core/kubernetes/formatChanges';
 import { type FieldPath, isJsonObject, type JsonObject, pathText, textAt } from '../../../core/kubernetes/json';
-import { type Omission, omissionsOf } from '../../../core/kubernetes/proposals';
+import { placeOfKey } from '../../../core/kubernetes/objectKinds';
+import { type Omission, omissionsOf } from '../../../core/kubernetes/omittedFields';
 import type { Validation } from '../../../core/kubernetes/refusal';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 import { validateInThread } from '../../../core/kubernetes/textThread';

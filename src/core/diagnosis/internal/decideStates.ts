@@ -1,18 +1,10 @@
 /** Turns answers, nodes and causes into the state of each member. */
 
 import { decideMemberState, type MemberObservation, type MemberState } from '../../health/memberState';
-import {
-  type Cluster,
-  findDifferentData,
-  findListing,
-  findMemberList,
-  isFounder,
-  isRelated,
-  isReset,
-  isUnresponsive,
-} from '../clusterPicture';
+import { type Cluster, isUnresponsive } from '../diagnosedCluster';
 import { type CauseId, type Finding, hasObstacle, lossesOfData } from '../finding';
 import type { Member } from '../knownMember';
+import { findDifferentData, findListing, findMemberList, isFounder, isRelated, isReset } from '../membership';
 
 /**
  * Returns the state of each member that is listed, has answered, or whose node was probed. Without a member list, the

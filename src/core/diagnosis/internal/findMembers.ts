@@ -1,8 +1,8 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
-import { isLoopback } from '../../base/thisMachine';
+import { isLoopback } from '../../base/localAddresses';
 import { withoutUsers } from '../../kubernetes/hideCredentials';
-import { addressOf, hostOf } from '../../nodes/nodeProfile';
+import { addressOf, hostOf } from '../../nodes/urlParts';
 import type { SnapshotMember } from '../../snapshot/snapshotDescription';
 import type { Evidence } from '../evidence';
 import { flagOf, initialClusterOf, type Member, maxMembers, ownPeerUrl, peerUrlOf } from '../knownMember';

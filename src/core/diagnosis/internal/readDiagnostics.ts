@@ -1,23 +1,19 @@
 /** Reads whatever a person has, and finds out what each file is. */
 
-import { yieldIfDue } from '../../base/concurrency';
 import { throwIfAborted, throwUnless } from '../../base/errors';
+import { yieldIfDue } from '../../base/eventLoop';
 import type { MemberMetrics } from '../../health/memberMetrics';
-import { readMemberMetrics } from '../../health/readMetrics';
+import { readMemberMetrics } from '../../health/readMemberMetrics';
 import type { NodeProfile } from '../../nodes/nodeProfile';
+import { type FoundCertificate, readCertificates } from '../certificateFile';
+import type { DiagnosticFile, UnreadReason } from '../diagnosticFile';
 import { type Evidence, factIn } from '../evidence';
-import type { DiagnosticFile, Inquiry, PortAnswer, UnreadReason } from '../liveAnswer';
-import {
-  type DataDirectory,
-  type FoundCertificate,
-  maxManifest,
-  readCertificates,
-  readManifest,
-  readSettings,
-  type SettingsFile,
-  type StaticPod,
-} from '../memberFiles';
+import type { Inquiry } from '../liveAnswer';
+import type { DataDirectory } from '../memberDirectory';
 import type { Run } from '../memberRun';
+import type { PortAnswer } from '../probePort';
+import { readSettings, type SettingsFile } from '../settingsFile';
+import { maxManifest, readManifest, type StaticPod } from '../staticPodManifest';
 import { findPod, isOfSidecar } from './bundleLayouts';
 import { readDataDirectory } from './files/dataDirectory';
 import { type PastedOutput, readPastedOutput } from './files/pastedOutput';

@@ -1,6 +1,6 @@
 /** The errors and the last lines that an answer would lack, because no rule has used them. */
 
-import { type Cluster, currentRun } from '../clusterPicture';
+import { type Cluster, currentRun } from '../diagnosedCluster';
 import type { Evidence } from '../evidence';
 import type { Run } from '../memberRun';
 import { generalize, type LoggedError } from './logs/loggedErrors';

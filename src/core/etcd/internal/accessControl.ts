@@ -3,8 +3,9 @@
  */
 
 import { EtcdscopeError, hasCode, throwUnless } from '../../base/errors';
-import type { CallOptions, KeyRange } from '../../base/keyValue';
-import type { Access, AccessStep } from '../clusterTypes';
+import type { KeyRange } from '../../base/keyRange';
+import type { CallOptions } from '../../base/keyValue';
+import type { Access, AccessStep } from '../accessRights';
 import type { Cluster } from './cluster';
 import { authStatusMethod } from './members/memberMessages';
 import { namesMethod, roleGetMethod, rootRole, userGetMethod } from './userPermissions';

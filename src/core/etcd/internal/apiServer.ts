@@ -1,5 +1,5 @@
 import { connectUnverified } from '../connectTls';
-import { requestAddressOf, type Target } from '../endpoint';
+import { requestAddressOf, type Target } from '../transport';
 import { directRequest, SecureAgent } from './members/httpGet';
 
 export interface ReachOptions {

@@ -1,4 +1,4 @@
-import { withSignal } from '../../base/concurrency';
+import { withSignal } from '../../base/abortSignals';
 import { hasCode, throwUnless } from '../../base/errors';
 
 /** The name and password of an etcd user. */

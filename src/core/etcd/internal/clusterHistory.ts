@@ -5,13 +5,13 @@
  * was read before then says nothing about the current keys, and no write may be based on it.
  */
 
+import { withSignal } from '../../base/abortSignals';
 import { digestOf } from '../../base/checksums';
-import { withSignal } from '../../base/concurrency';
-import { Emitter } from '../../base/disposable';
+import { Emitter } from '../../base/emitter';
 import { EtcdscopeError, hasCode, throwUnless } from '../../base/errors';
 import { type KeyValue, later } from '../../base/keyValue';
 import { RevisionClock } from '../../keyspace/revisionClock';
-import type { HistoryMark } from '../clusterTypes';
+import type { HistoryMark } from '../historyMark';
 import { statusMethod } from './clusterMessages';
 import { headerOf, type ResponseHeader } from './header';
 import { keyValuesIn, rangeMethod } from './keyValueMessages';

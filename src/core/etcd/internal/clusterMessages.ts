@@ -1,7 +1,7 @@
 /** Messages about members and for authentication. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto. */
 
 import { emptyBytes } from '../../base/bytes';
-import type { ClusterMember, DowngradeInfo, MemberStatus, Members } from '../clusterTypes';
+import type { ClusterMember, DowngradeInfo, MemberStatus, Members } from '../memberStatus';
 import { headerField } from './header';
 import {
   BinaryWriter,

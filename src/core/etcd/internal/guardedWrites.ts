@@ -5,7 +5,7 @@ import { presentItems } from '../../base/collections';
 import { EtcdscopeError, hasCode } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import { type KeyspaceReader, maxRangesTogether } from '../../keyspace/keyspaceReader';
-import type { GuardedWrite, LostWrite } from '../clusterTypes';
+import type { GuardedWrite, LostWrite } from '../lostWrite';
 import type { CallSettings } from './cluster';
 import type { ClusterHistory } from './clusterHistory';
 import { type Comparison, rangeOf, type TransactionRequest, type TransactionResponse } from './keyValueMessages';

@@ -21,15 +21,10 @@ import {
 import { firstNotBefore } from '../../base/collections';
 import { Limiter } from '../../base/concurrency';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import {
-  type CallOptions,
-  type KeyRange,
-  type KeyValue,
-  prefixEnd,
-  type RangeRequest,
-  type RangeResult,
-} from '../../base/keyValue';
-import { isBelow, type KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { type KeyRange, prefixEnd } from '../../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
+import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { isBelow } from '../../keyspace/spans';
 
 const root = bytesFromText('/');
 /** kine creates this key when it starts. */

@@ -1,7 +1,8 @@
-import { pause } from '../../base/concurrency';
 import { isOutage } from '../../base/errors';
-import { type CallOptions, type KeyValue, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
-import { isInRange } from '../../keyspace/keyspaceReader';
+import { prefixRange } from '../../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
+import { pause } from '../../base/timers';
+import { isInRange } from '../../keyspace/spans';
 import { EtcdStore } from '../etcdStore';
 import type { WatchOptions, WatchUpdate } from '../watchKeys';
 import { asInEtcd, directoryAround, KineReader } from './kineReader';

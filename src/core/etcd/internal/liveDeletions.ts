@@ -1,8 +1,9 @@
 import { LRUCache } from 'lru-cache';
 import { compareBytes, latin1FromBytes } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
-import { prefixRange } from '../../base/keyValue';
-import { type Deletion, type Deletions, type DeletionsOptions, oldestRevision } from '../../keyspace/liveHistory';
+import { prefixRange } from '../../base/keyRange';
+import type { Deletion, Deletions, DeletionsOptions } from '../../keyspace/deletedKeys';
+import { oldestRevision } from '../../keyspace/oldestRevision';
 import { maxPastRevisions } from '../../keyspace/writeHistory';
 import { type PastSource, readEvents } from './pastEvents';
 

@@ -6,9 +6,9 @@
 import { startsWithBytes } from '../../base/bytes';
 import { Limiter } from '../../base/concurrency';
 import { hasCode } from '../../base/errors';
-import { prefixRange } from '../../base/keyValue';
-import { walkValues } from '../../keyspace/walkKeys';
-import { PastKeys, type PastValues, type PastValuesOptions } from '../../keyspace/writeHistory';
+import { prefixRange } from '../../base/keyRange';
+import { PastKeys, type PastValues, type PastValuesOptions } from '../../keyspace/pastValues';
+import { walkValues } from '../../keyspace/walkValues';
 import { isReadableAtRest } from '../../kubernetes/atRestLabel';
 import type { WatchEvent } from '../watchKeys';
 import { type PastSource, readEvents } from './pastEvents';

@@ -1,8 +1,9 @@
 import { emptyBytes, latin1FromBytes } from '../../base/bytes';
-import { later, prefixRange } from '../../base/keyValue';
-import type { Span } from '../../keyspace/keyspaceReader';
-import { oldestRevision } from '../../keyspace/liveHistory';
-import { clippedTo, readTogether, unitedSpans } from '../../keyspace/readableKeyspace';
+import { prefixRange } from '../../base/keyRange';
+import { later } from '../../base/keyValue';
+import { clippedTo, readTogether, unitedSpans } from '../../keyspace/limitedReader';
+import { oldestRevision } from '../../keyspace/oldestRevision';
+import type { Span } from '../../keyspace/spans';
 import { maxPastRevisions, type ReadWrites, type Write, type WriteSpan } from '../../keyspace/writeHistory';
 import type { WatchEvent } from '../watchKeys';
 import { type PastSource, readEvents } from './pastEvents';

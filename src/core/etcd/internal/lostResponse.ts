@@ -1,6 +1,6 @@
-import { pause } from '../../base/concurrency';
 import { type EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
+import { pause } from '../../base/timers';
 
 /** A write that cannot take effect twice, because the first time ends the state that it requires. */
 export interface RepeatableWrite<Result> {

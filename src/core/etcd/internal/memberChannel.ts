@@ -1,10 +1,11 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
 
 import { Client, type ClientOptions, connectivityState, type Metadata, type ServiceError } from '@grpc/grpc-js';
+import { onAbort, withSignal } from '../../base/abortSignals';
 import { getOrCreate } from '../../base/collections';
-import { onAbort, withSignal } from '../../base/concurrency';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
-import { addressOf, type Endpoint, type Target, type Transport } from '../endpoint';
+import type { Endpoint } from '../endpoint';
+import { addressOf, type Target, type Transport } from '../transport';
 import { Link, pingInterval } from './link';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { explainRefusal, reach } from './reach';

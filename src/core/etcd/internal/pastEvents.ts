@@ -1,10 +1,12 @@
 /** Reads the events up to a revision with a watch that then ends. */
 
 import { emptyBytes } from '../../base/bytes';
-import { yieldIfDue } from '../../base/concurrency';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../base/errors';
-import { type CallOptions, type KeyRange, prefixRange } from '../../base/keyValue';
-import { isInRange, type KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { yieldIfDue } from '../../base/eventLoop';
+import { type KeyRange, prefixRange } from '../../base/keyRange';
+import type { CallOptions } from '../../base/keyValue';
+import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { isInRange } from '../../keyspace/spans';
 import type { WatchEvent, WatchOptions, WatchUpdate } from '../watchKeys';
 
 export interface PastRange extends KeyRange, Pick<WatchOptions, 'within'> {

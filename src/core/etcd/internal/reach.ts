@@ -7,10 +7,10 @@
 
 import { connect as connectTcp, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { onAbort } from '../../base/concurrency';
+import { onAbort } from '../../base/abortSignals';
 import { type ErrorFacts, EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import { checkServer, connectUnverified, explainKeyUsage } from '../connectTls';
-import { addressOf, type Target } from '../endpoint';
+import { addressOf, type Target } from '../transport';
 import { isApiServer, type ReachOptions } from './apiServer';
 import { findClientFlaws } from './tls/clientFlaws';
 import type { TlsMaterial } from './tlsMaterial';

@@ -1,5 +1,5 @@
 import { type Client, type Metadata, status } from '@grpc/grpc-js';
-import { onAbort } from '../../base/concurrency';
+import { onAbort } from '../../base/abortSignals';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import { statusMethod } from './clusterMessages';
 import type { MemberChannel } from './memberChannel';

@@ -1,5 +1,6 @@
-import { type MemberCallOptions, pause, withSignal } from '../../base/concurrency';
+import { withSignal } from '../../base/abortSignals';
 import { EtcdscopeError, hasCode } from '../../base/errors';
+import { type MemberCallOptions, pause } from '../../base/timers';
 import type { Cluster } from './cluster';
 import { memberListMethod } from './clusterMessages';
 import type { MemberChannel } from './memberChannel';

@@ -1,4 +1,4 @@
-import { onAbort } from '../../base/concurrency';
+import { onAbort } from '../../base/abortSignals';
 import { EtcdscopeError } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
 import type { Cluster } from './cluster';

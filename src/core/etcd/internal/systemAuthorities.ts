@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import tls from 'node:tls';
-import { readTextFile } from '../../base/regularFile';
+import { readTextFile } from '../../base/textFile';
 import { certificateBlocks, maxPemBytes } from './tlsMaterial';
 
 /**

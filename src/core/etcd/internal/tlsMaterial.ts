@@ -3,7 +3,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { EtcdscopeError } from '../../base/errors';
-import type { TlsOptions } from '../clusterTypes';
+import type { TlsOptions } from '../tlsOptions';
 
 /** TLS material for gRPC and node:tls, with a decrypted key. */
 export interface TlsMaterial {

@@ -1,5 +1,5 @@
-import { pause } from '../../base/concurrency';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { pause } from '../../base/timers';
 import type { MemberChannel } from './memberChannel';
 import { isLearnerRefusal } from './translateError';
 

@@ -1,20 +1,15 @@
 import { emptyBytes } from '../../base/bytes';
-import { yieldIfDue } from '../../base/concurrency';
+import { yieldIfDue } from '../../base/eventLoop';
 import type { KeyValue } from '../../base/keyValue';
-import type { KeyCache, Summarizer, Summary } from '../../keyspace/keyCache';
+import type { Summary } from '../../keyspace/cachedPage';
+import type { KeyCache, Summarizer } from '../../keyspace/keyCache';
 import { isIncompleteAt, type KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { readCached } from '../../keyspace/readCached';
-import { disjointSpans } from '../../keyspace/walkKeys';
+import { disjointSpans } from '../../keyspace/walkValues';
 import { isEncryptedAtRest } from '../../kubernetes/atRestLabel';
-import {
-  type Collector,
-  type Inspection,
-  inspectValues,
-  type ReadOptions,
-  ValueMapper,
-  withPlaintext,
-} from '../inspect';
-import type { TaskOrder } from '../valueTasks';
+import { type Collector, type Inspection, inspectValues, type ReadOptions, withPlaintext } from '../inspect';
+import { ValueMapper } from '../valueMapper';
+import type { TaskOrder } from '../valueTask';
 
 /**
  * A {@link Collector} that first summarizes each value, and then adds up the summaries. The summaries of unchanged keys

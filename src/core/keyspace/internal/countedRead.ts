@@ -1,8 +1,9 @@
 import { compareBytes } from '../../base/bytes';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import type { KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
-import { type CountedSpan, isBelow, type KeyspaceReader, type Span } from '../keyspaceReader';
-import { readTogether } from '../readableKeyspace';
+import type { KeyspaceReader } from '../keyspaceReader';
+import { readTogether } from '../limitedReader';
+import { type CountedSpan, isBelow, type Span } from '../spans';
 
 /** The reader, revision and signal that all calls of one listing or walk share. */
 export interface ReadContext {

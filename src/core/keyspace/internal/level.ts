@@ -2,9 +2,9 @@
 
 import { equalBytes, startsWithBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
-import { nextKey, prefixEnd } from '../../base/keyValue';
-import { childOfKey, type Level, type LevelChild, type LevelCursor, type Part } from '../keyReads';
-import { reaches, type Span } from '../keyspaceReader';
+import { nextKey, prefixEnd } from '../../base/keyRange';
+import { childOfKey, type Level, type LevelChild, type LevelCursor, type Part } from '../levelChild';
+import { reaches, type Span } from '../spans';
 
 /** Parts with up to this many keys are read at once instead of split. */
 export const alwaysRead = 64;

@@ -4,8 +4,9 @@ import { bytesFromText, compareBytes, concatBytes } from '../../base/bytes';
 import { Limiter } from '../../base/concurrency';
 import { EtcdscopeError } from '../../base/errors';
 import type { RangeResult } from '../../base/keyValue';
-import { childOfKey, type Level, type LevelChild, type Part } from '../keyReads';
-import { cutBetweenNames, cutSpan, fanBoundaries, maxRangesTogether, type Span } from '../keyspaceReader';
+import { maxRangesTogether } from '../keyspaceReader';
+import { childOfKey, type Level, type LevelChild, type Part } from '../levelChild';
+import { cutBetweenNames, cutSpan, fanBoundaries, type Span } from '../spans';
 import { type CountedRead, type ReadContext, readCounted } from './countedRead';
 import { alwaysRead, endOfChild, groupKeys, isPart } from './level';
 

@@ -1,9 +1,11 @@
 import { sumOf } from '../../base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../base/errors';
-import { type CallOptions, type KeyValue, nextKey, type RangeRequest, type RangeResult } from '../../base/keyValue';
-import { keysOfProbe, type PageSize } from '../keyReads';
-import { cutBetweenNames, type KeyspaceReader, type Span } from '../keyspaceReader';
-import { readTogether } from '../readableKeyspace';
+import { nextKey } from '../../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
+import type { KeyspaceReader } from '../keyspaceReader';
+import { readTogether } from '../limitedReader';
+import { keysOfProbe, type PageSize } from '../pageSize';
+import { cutBetweenNames, type Span } from '../spans';
 import { checkCount, checkSameCount, readCounted } from './countedRead';
 import { Pace } from './pace';
 import { SpanStream } from './spanStream';

@@ -1,6 +1,8 @@
 import { EtcdscopeError } from '../../base/errors';
-import { type KeyValue, nextKey, type RangeRequest } from '../../base/keyValue';
-import type { KeyspaceReader, Span } from '../keyspaceReader';
+import { nextKey } from '../../base/keyRange';
+import type { KeyValue, RangeRequest } from '../../base/keyValue';
+import type { KeyspaceReader } from '../keyspaceReader';
+import type { Span } from '../spans';
 import { checkOrder } from './countedRead';
 
 export interface SpanStreamOptions extends Pick<RangeRequest, 'revision' | 'keysOnly' | 'sharesMemory'> {

@@ -1,4 +1,5 @@
-import { type JsonObject, type JsonValue, maxNesting, ProblemError, setProperty } from '../json';
+import { maxNesting, ProblemError } from '../decodingProblem';
+import { type JsonObject, type JsonValue, setProperty } from '../json';
 
 /**
  * Parses JSON. Whole numbers beyond 2^53 become a bigint instead of losing their last digits, and the nesting is

@@ -1,5 +1,6 @@
-import { readYamlDocument } from '../decodedValue';
-import { isJsonObject, type JsonObject, type JsonValue, type Problem } from '../json';
+import type { Problem } from '../decodingProblem';
+import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { readYamlDocument } from '../yamlDocument';
 import { exact } from './encode/plainScalar';
 
 /** The API server writes both of these at the beginning of a line. Other texts hardly ever contain them. */

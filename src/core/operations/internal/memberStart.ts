@@ -1,8 +1,8 @@
 import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
-import { spaceOf } from '../../health/memberState';
+import { spaceOf } from '../../health/memberSpace';
 import { assumeSetup } from '../../nodes/distributions';
-import { usualDataDirectory } from '../../nodes/driver';
-import type { NodeStep } from '../../nodes/nodeProfile';
+import { usualDataDirectory } from '../../nodes/nodePaths';
+import type { NodeStep } from '../../nodes/nodeStep';
 import type { MemberChange, PlanStep } from '../plan';
 
 /**

@@ -4,13 +4,15 @@
  * refuses writes.
  */
 
-import { pause } from '../../base/concurrency';
 import { EtcdscopeError } from '../../base/errors';
-import type { MemberStatus } from '../../etcd/clusterTypes';
+import { pause } from '../../base/timers';
 import type { MemberReader } from '../../etcd/memberAccess';
-import { prometheusSamples } from '../../health/memberMetrics';
-import { Deadline, defaultQuota, statusAlarms } from '../../health/memberState';
-import { fetchMetrics } from '../../health/readMetrics';
+import type { MemberStatus } from '../../etcd/memberStatus';
+import { Deadline } from '../../health/deadline';
+import { fetchMetrics } from '../../health/fetchMetrics';
+import { defaultQuota } from '../../health/memberSpace';
+import { prometheusSamples } from '../../health/prometheusText';
+import { statusAlarms } from '../../health/statusAlarms';
 import type { QuotaWarning } from '../plan';
 
 /** The state of a save at one moment. Sizes are in bytes. */

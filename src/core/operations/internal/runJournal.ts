@@ -6,8 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { link, rename, rm, utimes } from 'node:fs/promises';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import { sharedFolder, writeContent } from '../../base/ownFiles';
-import { isAlive, pathOf, read, type StoredEntry } from '../plan';
+import { sharedFolder, writeContent } from '../../base/workNotes';
+import { isAlive, pathOf, read, type StoredEntry } from '../planJournal';
 
 /** Milliseconds between the signs of life of a run. */
 const pulse = 5000;

@@ -3,19 +3,17 @@
 import { hasCode, isEtcdscopeError, throwUnless } from '../../base/errors';
 import type { EtcdStore } from '../../etcd/etcdStore';
 import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
-import { type MemberSpace, spaceOf } from '../../health/memberState';
+import { type MemberSpace, spaceOf } from '../../health/memberSpace';
 import {
   type AwaitOptions,
   awaitCluster,
-  isSilent,
   onceConnected,
   type PlanInProgress,
-  type PlanMember,
-  type PlanStep,
   stopped,
-  surpriseOf,
   untilSnapshotSent,
-} from '../plan';
+} from '../awaitCluster';
+import type { PlanMember, PlanStep } from '../plan';
+import { isSilent, surpriseOf } from './stepConditions';
 
 export interface StepOptions extends AwaitOptions {
   /** As found right before the step. */

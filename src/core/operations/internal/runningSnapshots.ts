@@ -1,7 +1,7 @@
 import type { MemberReader } from '../../etcd/memberAccess';
-import { prometheusSamples } from '../../health/memberMetrics';
-import { Deadline } from '../../health/memberState';
-import { fetchMetrics } from '../../health/readMetrics';
+import { Deadline } from '../../health/deadline';
+import { fetchMetrics } from '../../health/fetchMetrics';
+import { prometheusSamples } from '../../health/prometheusText';
 
 /** The snapshots that this process is receiving. */
 const own = new Set<{ readonly memberId: bigint }>();

@@ -6,8 +6,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { count, flag, list, oneOf, optional, record, text } from '../../base/shape';
 import { distributions } from '../../nodes/distributions';
-import { systems } from '../../nodes/nodeProfile';
-import { canCarryOut, type EarlierRepair, listNodes, planParts, type RepairPlan, repairKinds } from '../repairPlan';
+import { systems } from '../../nodes/nodeSetup';
+import { canCarryOut, type EarlierRepair } from '../earlierRepair';
+import { listNodes, planParts, type RepairPlan, repairKinds } from '../repairPlan';
 
 /**
  * The name of a part is written before that part begins. A number counts the steps that are done: alone, the final

@@ -1,6 +1,6 @@
 import { emptyBytes, latin1FromBytes, startsWithBytes } from '../../base/bytes';
-import { yieldIfDue } from '../../base/concurrency';
-import type { Span } from '../../keyspace/keyspaceReader';
+import { yieldIfDue } from '../../base/eventLoop';
+import type { Span } from '../../keyspace/spans';
 import type { ReadWrites, Write, WriteSpan } from '../../keyspace/writeHistory';
 import type { KeyIndex } from './keyIndex/keyIndex';
 

@@ -1,15 +1,10 @@
-import { yieldIfDue } from '../../base/concurrency';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
-import {
-  type CallOptions,
-  type KeyValue,
-  noValue,
-  prefixRange,
-  type RangeRequest,
-  type RangeResult,
-} from '../../base/keyValue';
+import { yieldIfDue } from '../../base/eventLoop';
+import { prefixRange } from '../../base/keyRange';
+import { type CallOptions, type KeyValue, noValue, type RangeRequest, type RangeResult } from '../../base/keyValue';
+import type { Deletion, Deletions } from '../../keyspace/deletedKeys';
 import { type KeyspaceReader, maxRangesTogether } from '../../keyspace/keyspaceReader';
-import type { Deletion, Deletions, HistoryReader, KeyHistory, KeyRevision } from '../../keyspace/liveHistory';
+import type { HistoryReader, KeyHistory, KeyRevision } from '../../keyspace/liveHistory';
 import type { ReadWrites, Write, WriteSpan } from '../../keyspace/writeHistory';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import { fileWrites } from './fileWrites';

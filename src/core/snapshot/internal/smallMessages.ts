@@ -1,8 +1,8 @@
 /** Reads and writes the small protobuf messages that etcd stores beside its keys: leases, alarms, users and roles. */
 
 import { joinBytes } from '../../base/bytes';
-import { ProblemError } from '../../kubernetes/json';
-import { readFields, WireReader, wireType } from '../../kubernetes/wireFormat';
+import { ProblemError } from '../../kubernetes/decodingProblem';
+import { readFields, WireReader, wireType } from '../../kubernetes/wireReader';
 
 interface ProtobufField {
   readonly number: number;

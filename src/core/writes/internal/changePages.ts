@@ -4,8 +4,8 @@
  */
 
 import { equalBytes, latin1FromBytes } from '../../base/bytes';
-import { yieldIfDue } from '../../base/concurrency';
 import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../../base/errors';
+import { yieldIfDue } from '../../base/eventLoop';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd/etcdStore';
 import { type AppliedChange, applyChanges, type ChangeReport, type LeftKeys, type LeftReason } from '../applyChanges';

@@ -1,14 +1,15 @@
 import { throwUnless } from '../../base/errors';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodeValue } from '../../kubernetes/decodeValue';
-import { kubernetesTime, withManager } from '../../kubernetes/fieldBlame';
 import { equalJson, fieldAt, type JsonObject, numberAt, objectAt, withValueAt } from '../../kubernetes/json';
 import { mergeChanges } from '../../kubernetes/mergeChanges';
-import { hasSameDesiredState } from '../../kubernetes/proposals';
+import { hasSameDesiredState } from '../../kubernetes/omittedFields';
 import { renderJson } from '../../kubernetes/renderValue';
 import { encodeEditInThread, validateInThread } from '../../kubernetes/textThread';
-import { findLifecycleChange, ignoringStatus, kubernetesObject } from '../applyChanges';
-import { changedValue, type Rebase, type ValueCodec } from '../changePlan';
+import { kubernetesTime, withManager } from '../../kubernetes/withManager';
+import type { Rebase } from '../changePlan';
+import { findLifecycleChange, ignoringStatus, kubernetesObject } from '../concurrentChanges';
+import { changedValue, type ValueCodec } from '../valueCodec';
 
 /**
  * Returns the rule by which Undo treats objects that others have written since: it takes back its own fields, and keeps

@@ -9,12 +9,13 @@
 import { knownRegistries } from '../../../capabilities/knownRegistries';
 import { bytesFromText, compareBytes, concatBytes, startsWithBytes } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
-import { type KeyRange, nextKey, prefixRange } from '../../../core/base/keyValue';
-import type { LevelChild } from '../../../core/keyspace/keyReads';
-import { isInRange, type KeyspaceReader, readerAtRevision } from '../../../core/keyspace/keyspaceReader';
+import { type KeyRange, nextKey, prefixRange } from '../../../core/base/keyRange';
+import { type KeyspaceReader, readerAtRevision } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { LevelChild } from '../../../core/keyspace/levelChild';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import type { LevelPage } from '../../../core/keyspace/listLevel';
-import { readTogether } from '../../../core/keyspace/readableKeyspace';
+import { isInRange } from '../../../core/keyspace/spans';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionTree } from '../connectionTree';
 import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';

@@ -4,12 +4,13 @@
  */
 import { bytesFromText, emptyBytes, equalBytes, startsWithBytes, textFromBytes } from '../../../core/base/bytes';
 import { Limiter } from '../../../core/base/concurrency';
-import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import type { LevelChild } from '../../../core/keyspace/keyReads';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { CallOptions } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { LevelChild } from '../../../core/keyspace/levelChild';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import { listLevel } from '../../../core/keyspace/listLevel';
-import { readTogether } from '../../../core/keyspace/readableKeyspace';
 import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, knownResources } from '../../../core/kubernetes/registryPath';
 

@@ -1,7 +1,8 @@
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
+import type { CallOptions, RangeRequest, RangeResult } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/readableKeyspace';
+import { readTogether } from '../../../core/keyspace/limitedReader';
 import { exists, type KeyNode, type LoadedLevel, type PrefixNode } from '../treeNode';
 import { cutAroundDirectories } from './levelPieces';
 

@@ -1,6 +1,6 @@
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { endOfKeyspace, prefixEnd, prefixRange } from '../../../core/base/keyValue';
-import { isBelow, type Span } from '../../../core/keyspace/keyspaceReader';
+import { endOfKeyspace, prefixEnd, prefixRange } from '../../../core/base/keyRange';
+import { isBelow, type Span } from '../../../core/keyspace/spans';
 import type { KeyNode, LoadedLevel } from '../treeNode';
 import { exists } from '../treeNode';
 

@@ -6,7 +6,7 @@
 import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
 import type { Disposable } from '../../../core/base/disposable';
 import { isEtcdscopeError, isOutage } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { Freshness } from '../../../core/etcd/liveRows';
 import type { PlaintextFindings } from '../../shared/atRest/plaintextSecrets';
 import { hasPage } from '../adjacentPages';

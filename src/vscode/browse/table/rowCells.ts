@@ -1,6 +1,6 @@
 import type { LiveRow } from '../../../core/etcd/liveRows';
 import type { JsonObject } from '../../../core/kubernetes/json';
-import type { Cell } from '../../../core/kubernetes/tableLayout';
+import type { Cell } from '../../../core/kubernetes/tableCells';
 import type { ProblemState } from '../../../protocol/tableMessages';
 
 /** What the table keeps of a key. */

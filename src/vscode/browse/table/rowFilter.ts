@@ -1,4 +1,4 @@
-import { matchesSelector, parseLabelSelector } from '../../../core/kubernetes/objectKinds';
+import { matchesSelector, parseLabelSelector } from '../../../core/kubernetes/labelSelectors';
 import { problemStates } from '../../../protocol/tableMessages';
 import type { RowCells } from './rowCells';
 

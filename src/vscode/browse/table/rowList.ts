@@ -1,4 +1,4 @@
-import { cellSortValue, compareSortValues, type SortValue } from '../../../core/kubernetes/tableLayout';
+import { cellSortValue, compareSortValues, type SortValue } from '../../../core/kubernetes/tableCells';
 import type { ProblemState } from '../../../protocol/tableMessages';
 import type { TableRow } from './rowCells';
 import type { RowFilter } from './rowFilter';

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { describeAges } from '../../../capabilities/browse';
 import { freshnessText } from '../../../capabilities/browse/shared/freshnessText';
 import { Completeness } from '../../../capabilities/completeness';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import { type ProblemState, problemStates, type TableHeadingView } from '../../../protocol/tableMessages';
 import { numberText } from '../../../report/messageText';
 import { type LiveTable, maxLiveRows } from './liveTable';

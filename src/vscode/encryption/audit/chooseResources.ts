@@ -3,14 +3,9 @@ import type * as vscode from 'vscode';
 import { type AuditRequest, auditedReader } from '../../../capabilities/encryption';
 import { equalBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
-import {
-  type AuditableResource,
-  findResources,
-  policyPrefixes,
-  policyRuleFor,
-  secretsPrefixes,
-} from '../../../core/encryption/auditReport';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
+import { type AuditableResource, findResources, secretsPrefixes } from '../../../core/encryption/auditableResources';
+import { policyPrefixes, policyRuleFor } from '../../../core/encryption/encryptionPolicy';
+import { findRegistries } from '../../../core/health/findRegistries';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { numberText, shortened } from '../../../report/messageText';
 import { separator } from '../../shared/dialogs/dialogs';

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyText';
+import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
 import { binaryLanguage, rawBytesScheme } from '../../../manifest/ids';
 import { shortenedKey } from '../../../report/keyInput';
 import { atRevision } from '../../../report/messageText';

@@ -16,7 +16,7 @@ import { runCapability } from '../../../capabilities/runCapability';
 import type { Source } from '../../../capabilities/source';
 import { hasCode } from '../../../core/base/errors';
 import type { AuditProgress } from '../../../core/encryption/auditEncryption';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { saveSnapshot } from '../../../core/operations/saveSnapshot';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';

@@ -5,22 +5,18 @@ import { rolloutView, runningServers } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/shared/readConfiguration';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/atRestEnvelope';
+import { configuredPrefixes } from '../../../core/encryption/configuredPrefixes';
 import {
   type CreatedConfiguration,
   createEncryptionConfiguration,
   type KmsPlugin,
-  parseEncryptionConfiguration,
-} from '../../../core/encryption/configurationText';
+} from '../../../core/encryption/createEncryptionConfiguration';
 import { allKeyNames, type EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
-import {
-  configuredPrefixes,
-  countKeyUse,
-  newestUse,
-  nextRolloutFile,
-  rolloutStage,
-} from '../../../core/encryption/keyUse';
-import { findRegistries } from '../../../core/health/kubernetesFacts';
+import { countKeyUse, newestUse } from '../../../core/encryption/keyUse';
+import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
+import { parseEncryptionConfiguration } from '../../../core/encryption/parseEncryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rolloutStage';
+import { findRegistries } from '../../../core/health/findRegistries';
 import { numberText, shortened } from '../../../report/messageText';
 import { markdownOfReport } from '../../../report/writers/reportMarkdown';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';

@@ -1,8 +1,9 @@
 import { bytesFromText } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
-import { findRegistries, kubernetesFacts } from '../../../core/health/kubernetesFacts';
+import { findRegistries } from '../../../core/health/findRegistries';
+import { kubernetesFacts } from '../../../core/health/kubernetesFacts';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { walkValues } from '../../../core/keyspace/walkKeys';
+import { walkValues } from '../../../core/keyspace/walkValues';
 import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
 import type { Connection } from '../../shared/connections/connection';
 

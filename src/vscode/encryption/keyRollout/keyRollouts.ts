@@ -13,7 +13,7 @@ import { readConfiguration, readHashedConfiguration } from '../../../capabilitie
 import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { allKeyNames } from '../../../core/encryption/encryptionConfiguration';
-import { nextRolloutFile, rolloutStage } from '../../../core/encryption/keyUse';
+import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rolloutStage';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';

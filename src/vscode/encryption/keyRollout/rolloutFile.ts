@@ -7,7 +7,7 @@ import {
   hasKey,
   keyNamesOf,
 } from '../../../core/encryption/encryptionConfiguration';
-import { namesOfKey, rolloutStage } from '../../../core/encryption/keyUse';
+import { namesOfKey, rolloutStage } from '../../../core/encryption/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 
 /**

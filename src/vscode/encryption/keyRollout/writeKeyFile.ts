@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { replacePrivateFile } from '../../../core/base/ownFiles';
+import { replacePrivateFile } from '../../../core/base/partialFiles';
 import { createPrivateFile } from '../../../core/base/regularFile';
 
 /**

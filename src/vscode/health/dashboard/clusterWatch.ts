@@ -1,9 +1,9 @@
 import { inOrderOfNames, memberKey } from '../../../capabilities/health';
 import type { Disposable } from '../../../core/base/disposable';
-import { Emitter } from '../../../core/base/disposable';
-import { behindBalancer } from '../../../core/health/collectMembers';
+import { Emitter } from '../../../core/base/emitter';
+import { behindBalancer } from '../../../core/health/behindBalancer';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { leaderOf, quorumOf, wasNotAsked } from '../../../core/health/memberState';
+import { leaderOf, quorumOf, wasNotAsked } from '../../../core/health/quorum';
 import type { SampleHistory } from '../../../protocol/sampleHistory';
 import type { SampleView } from '../../../report/membersView';
 import { Poller } from '../../shared/connections/poller';

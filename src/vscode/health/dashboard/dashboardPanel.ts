@@ -11,10 +11,10 @@ import {
 import { isSilence } from '../../../capabilities/silenceText';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
-import { thresholdsWith } from '../../../core/health/checkResult';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectMembers } from '../../../core/health/collectMembers';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
+import { thresholdsWith } from '../../../core/health/thresholds';
 import { type CommandId, commands } from '../../../manifest/commands';
 import type { StartData } from '../../../protocol/contract';
 import { dashboard } from '../../../protocol/dashboard';

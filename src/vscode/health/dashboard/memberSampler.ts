@@ -1,8 +1,9 @@
 import { memberKey, memberName } from '../../../capabilities/health';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import type { Histogram, MemberMetrics } from '../../../core/health/memberMetrics';
-import { difference, quantile } from '../../../core/health/memberMetrics';
-import { spaceOf } from '../../../core/health/memberState';
+import type { Histogram } from '../../../core/health/histogram';
+import { difference, quantile } from '../../../core/health/histogram';
+import type { MemberMetrics } from '../../../core/health/memberMetrics';
+import { spaceOf } from '../../../core/health/memberSpace';
 import { maxMembers, type SampleValues, type SampleView } from '../../../report/membersView';
 
 /**

@@ -20,7 +20,7 @@ import type { Source } from '../../../capabilities/source';
 import { localTime } from '../../../capabilities/timeSpanTexts';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { TimelineLine, TimelineWrite } from '../../../core/inspection/changeTimeline';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';

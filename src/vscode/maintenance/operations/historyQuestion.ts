@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { type HistoryInput, historyBounds, revisionToKeep } from '../../../capabilities/maintenance';
 import { parseRevision } from '../../../capabilities/resolveRevision';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { numberText } from '../../../report/messageText';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 

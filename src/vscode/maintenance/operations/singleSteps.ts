@@ -11,9 +11,9 @@ import {
   possibleLeaders,
 } from '../../../capabilities/maintenance';
 import { presentItems } from '../../../core/base/collections';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberState';
+import { spaceOf } from '../../../core/health/memberSpace';
 import { bytesText, nameText, shortened } from '../../../report/messageText';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ComparedConnection, ComparisonRequest, Side } from '../../../capabilities/recovery';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { delimitersFrom, endingLike } from '../../../core/keyspace/keyPattern';
+import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';

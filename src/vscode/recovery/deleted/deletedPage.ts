@@ -17,8 +17,8 @@ import {
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import { type Source, withHeldStates } from '../../../capabilities/source';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
+import { HeldStates } from '../../../core/keyspace/heldStates';
 import { keyText } from '../../../core/keyspace/keyText';
-import { HeldStates } from '../../../core/keyspace/writeHistory';
 import { commands } from '../../../manifest/commands';
 import { about } from '../../../report/buttons';
 import { isFile } from '../../../report/connectionConfiguration';

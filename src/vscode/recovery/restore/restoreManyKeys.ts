@@ -8,7 +8,7 @@ import {
 } from '../../../capabilities/recovery';
 import { withHeldStates } from '../../../capabilities/source';
 import { isOutage } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import { keysText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { connectedSource } from '../../shared/connections/connectedSource';

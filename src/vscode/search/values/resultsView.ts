@@ -6,7 +6,7 @@ import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { visible } from '../../../core/base/safeText';
+import { visible } from '../../../core/base/visibleText';
 import type { FoundValue } from '../../../core/inspection/searchValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';

@@ -6,7 +6,7 @@ import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { searchValues } from '../../../core/inspection/searchValues';
-import { countKeys } from '../../../core/keyspace/keyReads';
+import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { shortened } from '../../../report/messageText';
 import { shownSource } from '../../shared/connections/connectedSource';

@@ -1,5 +1,6 @@
 import type { AtRestValues } from '../../../capabilities/encryption/shared/atRestValues';
-import { DisposableStore, Emitter } from '../../../core/base/disposable';
+import { DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { onFirstUse } from '../commandRegistry';
 import type { Connections } from '../connections/connection';
 import type { Log } from '../log';

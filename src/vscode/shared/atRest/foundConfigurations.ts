@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
 import { presentItems } from '../../../core/base/collections';
-import { readTextFile } from '../../../core/base/regularFile';
+import { readTextFile } from '../../../core/base/textFile';
 import { type JsonValue, listAt, textAt } from '../../../core/kubernetes/json';
 
 export interface FoundConfiguration {

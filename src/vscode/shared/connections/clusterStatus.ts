@@ -16,7 +16,8 @@ import {
   withResult,
 } from '../../../capabilities/health/shared/savedResults';
 import { presentItems } from '../../../core/base/collections';
-import { DisposableOwner, Emitter } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { commands } from '../../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 import { errorSummary } from '../../../report/errors/errorSentences';

@@ -6,8 +6,9 @@
 import { basename } from 'node:path';
 import { type ClusterSource, type FileSource, type Source, sourceAt } from '../../../capabilities/source';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
-import type { KeyspaceReader, Span } from '../../../core/keyspace/keyspaceReader';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { Span } from '../../../core/keyspace/spans';
 import { sampleFiles } from '../../../manifest/ids';
 import type { Connections } from './connection';
 

@@ -1,7 +1,8 @@
 import { type Protection, refuseIfReadOnly, withProtection } from '../../../capabilities/protection';
-import { type Disposable, Emitter, toDisposable } from '../../../core/base/disposable';
+import { type Disposable, toDisposable } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnanswered } from '../../../core/base/errors';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
 import type { OpenConnection } from '../../../sources/openedConnection';

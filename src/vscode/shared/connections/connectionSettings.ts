@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/collections';
-import { DisposableOwner, Emitter } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { settings } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { Limiter } from '../../../core/base/concurrency';
-import { isUnencrypted } from '../../../core/base/thisMachine';
+import { isUnencrypted } from '../../../core/base/localAddresses';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { SecretRequest } from '../../../sources/openConnection';
 import type { SecretKind } from '../../../sources/openedConnection';

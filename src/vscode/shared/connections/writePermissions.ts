@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { KeyRange } from '../../../core/base/keyValue';
+import type { KeyRange } from '../../../core/base/keyRange';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connection, Connections } from './connection';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../core/base/bytes';
-import { replacePrivateFile } from '../../../core/base/ownFiles';
+import { replacePrivateFile } from '../../../core/base/partialFiles';
 import { shortened } from '../../../report/messageText';
 import { notWrittenSentence } from '../../../report/notWrittenSentence';
 import { showInformationMessage } from './dialogs';

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import { settleAsFact } from '../../../core/health/healthFacts';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { commands } from '../../../manifest/commands';

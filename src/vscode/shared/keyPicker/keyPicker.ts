@@ -10,7 +10,7 @@ import { emptyBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyRange';
 import type { CachedReading } from '../../../core/keyspace/keyCache';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';

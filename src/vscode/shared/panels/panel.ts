@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore, Emitter } from '../../../core/base/disposable';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import type { Contract, EventData, EventName, Handlers } from '../../../protocol/contract';
 import type { Failure } from '../../../protocol/messages';

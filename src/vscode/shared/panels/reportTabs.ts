@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { AnswerFormat } from '../../../capabilities/answer';
-import { DisposableOwner, Emitter } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
-import { visible } from '../../../core/base/safeText';
 import { count, optional, record, text } from '../../../core/base/shape';
+import { visible } from '../../../core/base/visibleText';
 import type { StartData } from '../../../protocol/contract';
 import { maxCopiedText, report } from '../../../protocol/report';
 import { type Button, isTaskButton, type ReportButton } from '../../../report/buttons';

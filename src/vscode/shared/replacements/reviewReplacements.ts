@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { DisposableOwner, DisposableStore } from '../../../core/base/disposable';
-import { visible } from '../../../core/base/safeText';
+import { visible } from '../../../core/base/visibleText';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { contextKeys, views } from '../../../manifest/ids';

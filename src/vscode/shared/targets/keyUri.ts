@@ -2,8 +2,8 @@ import * as vscode from 'vscode';
 import { presentItems } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyText';
-import type { ShownEntry } from '../../../core/kubernetes/objectParts';
+import { keyFromPath, maxDocumentKey, pathFromKey, prefixFromFolder } from '../../../core/keyspace/keyPath';
+import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
 import { keyScheme } from '../../../manifest/ids';
 import type { KeyTarget, PrefixTarget } from './keyTarget';
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readPast } from '../../../core/keyspace/keyReads';
 import { liveHistory } from '../../../core/keyspace/liveHistory';
+import { readPast } from '../../../core/keyspace/readKey';
 import { commands } from '../../../manifest/commands';
 import { quoted, shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';

@@ -16,7 +16,7 @@ import { mayBeProduction } from '../../../capabilities/protection';
 import type { ClusterSource } from '../../../capabilities/source';
 import { presentItems } from '../../../core/base/collections';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
-import type { KeyRange } from '../../../core/base/keyValue';
+import type { KeyRange } from '../../../core/base/keyRange';
 import { shortenedKey } from '../../../report/keyInput';
 import { grantWriter } from '../../../sources/protection/admitChange';
 import { showError } from '../commandRegistry';

@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import type { UndoableWrite } from '../../../capabilities/keys/shared/undoableWrite';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { getOrCreate } from '../../../core/base/collections';
-import { Emitter } from '../../../core/base/disposable';
-import { prefixRange } from '../../../core/base/keyValue';
-import { FormerStates } from '../../../core/writes/changeJournal';
+import { Emitter } from '../../../core/base/emitter';
+import { prefixRange } from '../../../core/base/keyRange';
+import { FormerStates } from '../../../core/writes/formerStates';
 import { commands } from '../../../manifest/commands';
 import { showInformationMessage } from '../dialogs/dialogs';
 

@@ -13,7 +13,7 @@ import {
 } from '../../../capabilities/history/shared/blameTexts';
 import { utcSpanText } from '../../../capabilities/timeSpanTexts';
 import { presentItems } from '../../../core/base/collections';
-import { fieldEdit } from '../../../core/kubernetes/fieldBlame';
+import { fieldEdit } from '../../../core/kubernetes/fieldLines';
 import { fieldAt } from '../../../core/kubernetes/json';
 import { commands } from '../../../manifest/commands';
 import { nameText, numberText } from '../../../report/messageText';

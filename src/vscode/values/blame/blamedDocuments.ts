@@ -10,18 +10,14 @@ import {
   type WrittenState,
 } from '../../../capabilities/history/shared/keyStates';
 import type { Source } from '../../../capabilities/source';
-import { type Disposable, DisposableStore, Emitter } from '../../../core/base/disposable';
+import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { valueOfNode } from '../../../core/kubernetes/editError';
-import {
-  type FieldLine,
-  fieldHistory,
-  fieldLines,
-  isCurrentField,
-  storedPathOf,
-} from '../../../core/kubernetes/fieldBlame';
+import { fieldHistory, isCurrentField, storedPathOf } from '../../../core/kubernetes/fieldHistory';
+import { type FieldLine, fieldLines } from '../../../core/kubernetes/fieldLines';
 import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
+import { valueOfNode } from '../../../core/kubernetes/textNode';
 import { readNodesInThread } from '../../../core/kubernetes/textThread';
 import { findAuditLog } from '../../shared/connections/auditLogSettings';
 import { otherFiles } from '../../shared/connections/connectedSource';

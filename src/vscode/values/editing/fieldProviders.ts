@@ -5,8 +5,9 @@ import * as vscode from 'vscode';
 import { readDefinition, readNames } from '../../../capabilities/values';
 import { successorOf } from '../../../capabilities/values/shared/reviewWrite';
 import { presentItems } from '../../../core/base/collections';
-import { type FieldShape, type LinePart, ObjectText, shapeOfKind } from '../../../core/kubernetes/fieldShapes';
+import { type FieldShape, shapeOfKind } from '../../../core/kubernetes/fieldShapes';
 import type { JsonValue } from '../../../core/kubernetes/json';
+import { type LinePart, ObjectText } from '../../../core/kubernetes/objectText';
 import {
   type Cursor,
   cursorAt,
@@ -14,11 +15,10 @@ import {
   namedObjectsAt,
   type Proposal,
   proposalsAt,
-  type QuickFix,
-  quickFixesAt,
   scalarText,
   shapeAtCursor,
 } from '../../../core/kubernetes/proposals';
+import { type QuickFix, quickFixesAt } from '../../../core/kubernetes/quickFixes';
 import { firstNames, shortened, withoutControls } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';

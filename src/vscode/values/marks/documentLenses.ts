@@ -6,7 +6,7 @@ import { hasEncodedData } from '../../../capabilities/values/shared/documentForm
 import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type EtcdscopeError, isOutage } from '../../../core/base/errors';
-import { hasEntries } from '../../../core/kubernetes/objectParts';
+import { hasEntries } from '../../../core/kubernetes/dataEntries';
 import { commands } from '../../../manifest/commands';
 import { keyScheme } from '../../../manifest/ids';
 import { numberText } from '../../../report/messageText';

@@ -1,5 +1,6 @@
 import * as vscode from 'vscode';
-import type { Disposable, Event } from '../../../core/base/disposable';
+import type { Disposable } from '../../../core/base/disposable';
+import type { Event } from '../../../core/base/emitter';
 import { keyScheme } from '../../../manifest/ids';
 
 /** Provides code lenses for the documents of keys. VS Code requests them again after each of the events. */

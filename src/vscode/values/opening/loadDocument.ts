@@ -5,7 +5,7 @@ import { isObjectKey, type ObjectForm } from '../../../capabilities/values/share
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey } from '../../../core/keyspace/keyReads';
+import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import type { MessageText } from '../../../core/kubernetes/messageDocument';
 import type { MessageType } from '../../../core/kubernetes/messageType';

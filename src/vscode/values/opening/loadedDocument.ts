@@ -2,8 +2,8 @@ import type { Protection } from '../../../capabilities/encryption/shared/atRestV
 import type { ObjectForm } from '../../../capabilities/values/shared/documentFormat';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { AtRestNames } from '../../../core/kubernetes/atRestLabel';
+import type { ShownEntry } from '../../../core/kubernetes/dataEntries';
 import type { DecodedValue, LayerKind } from '../../../core/kubernetes/decodedValue';
-import type { ShownEntry } from '../../../core/kubernetes/objectParts';
 import type { binaryLanguage } from '../../../manifest/ids';
 import type { IdentityMismatch } from '../problems/identityMismatches';
 

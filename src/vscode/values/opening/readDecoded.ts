@@ -1,6 +1,6 @@
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey } from '../../../core/keyspace/keyReads';
+import { readKey } from '../../../core/keyspace/readKey';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeContentInThread } from '../../../core/kubernetes/textThread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

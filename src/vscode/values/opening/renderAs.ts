@@ -5,8 +5,8 @@ import { maxShown, type ObjectForm } from '../../../capabilities/values/shared/d
 import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { renderHex, structureLines } from '../../../core/kubernetes/renderValue';
-import { readStructure } from '../../../core/kubernetes/wireFormat';
+import { renderHex, structureLines } from '../../../core/kubernetes/renderHex';
+import { readStructure } from '../../../core/kubernetes/wireStructure';
 import { binaryLanguage } from '../../../manifest/ids';
 import type { DocumentFormat } from '../../shared/targets/keyUri';
 import type { RenderedValue } from './loadedDocument';

@@ -1,10 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { chooseEditMode } from '../../../capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
+import { invalidJsonAt } from '../../../core/kubernetes/corruptedValue';
+import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/dataEntries';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { decodeValue, invalidJsonAt } from '../../../core/kubernetes/decodeValue';
-import { guessLanguage, textOfBytes } from '../../../core/kubernetes/notation';
-import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/objectParts';
+import { decodeValue } from '../../../core/kubernetes/decodeValue';
+import { guessLanguage } from '../../../core/kubernetes/guessLanguage';
+import { textOfBytes } from '../../../core/kubernetes/notation';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { binaryLanguage } from '../../../manifest/ids';
 import type { RenderedValue } from './loadedDocument';

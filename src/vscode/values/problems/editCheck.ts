@@ -8,9 +8,9 @@ import { type Remark, reviewWrite } from '../../../capabilities/values/shared/re
 import { bytesFromText } from '../../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type ErrorFacts, throwUnless } from '../../../core/base/errors';
-import { readKey } from '../../../core/keyspace/keyReads';
+import { readKey } from '../../../core/keyspace/readKey';
 import { type EditProblem, isEditError } from '../../../core/kubernetes/editError';
-import { ObjectText } from '../../../core/kubernetes/fieldShapes';
+import { ObjectText } from '../../../core/kubernetes/objectText';
 import { prepareValidation } from '../../../core/kubernetes/textThread';
 import { keyScheme, kubernetesSource } from '../../../manifest/ids';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -1,7 +1,6 @@
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
-import { placeOfKey } from '../../../core/kubernetes/editError';
 import { isJsonObject } from '../../../core/kubernetes/json';
-import { groupOf } from '../../../core/kubernetes/objectKinds';
+import { groupOf, placeOfKey } from '../../../core/kubernetes/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 
 /** A field in which an object disagrees with its key. */

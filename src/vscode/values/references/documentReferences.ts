@@ -6,7 +6,7 @@ import {
   maxLocated,
   placeAt,
   referencesAt,
-} from '../../../core/kubernetes/references';
+} from '../../../core/kubernetes/referencesInText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { findReferencesInThread } from '../../../core/kubernetes/textThread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';

@@ -1,5 +1,5 @@
-import type { ReadAtOptions } from '../../../core/keyspace/keyReads';
 import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
+import type { ReadAtOptions } from '../../../core/keyspace/readKey';
 import type { Reference } from '../../../core/kubernetes/references';
 
 export interface FoundReference {

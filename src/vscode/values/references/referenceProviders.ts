@@ -6,9 +6,9 @@
 import * as vscode from 'vscode';
 import { openDetails } from '../../../capabilities/keys/shared/objectDetails';
 import { hasCode } from '../../../core/base/errors';
-import type { ReadAtOptions } from '../../../core/keyspace/keyReads';
-import { readKey } from '../../../core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import type { ReadAtOptions } from '../../../core/keyspace/readKey';
+import { readKey } from '../../../core/keyspace/readKey';
 import { keyScheme } from '../../../manifest/ids';
 import { errorSummary } from '../../../report/errors/errorSentences';
 import { signalOf } from '../../shared/dialogs/dialogs';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
-import type { ObjectUsers } from '../../../core/inspection/relatedObjects';
+import type { ObjectUsers } from '../../../core/inspection/objectUsers';
 import { kindText } from '../../../report/kindText';
 import { firstNames, numberText } from '../../../report/messageText';
 

@@ -4,7 +4,7 @@ import { brokenSentence } from '../../../capabilities/values';
 import type { DocumentText } from '../../../capabilities/values/shared/encodeDocument';
 import { reviewWrite, type WriteReview } from '../../../capabilities/values/shared/reviewWrite';
 import type { EtcdscopeError } from '../../../core/base/errors';
-import { findOneLineJson } from '../../../core/kubernetes/notation';
+import { findOneLineJson } from '../../../core/kubernetes/plainJson';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { textOfMessageInThread } from '../../../core/kubernetes/textThread';
 import { decodeContent } from '../../../core/kubernetes/unpackValue';

@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import type { KeyValue } from '../../../core/base/keyValue';
-import type { EtcdReader } from '../../../core/etcd/etcdStore';
-import { readKey, readPast } from '../../../core/keyspace/keyReads';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
+import { readKey, readPast } from '../../../core/keyspace/readKey';
 import { describeAddress } from '../../../report/connectionConfiguration';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { targetFromUri } from '../../shared/targets/keyUri';

@@ -6,7 +6,7 @@ import { clusterSource } from '../../../../src/capabilities/source';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { sumOf } from '../../../../src/core/base/collections';
 import { mapAtOnce } from '../../../../src/core/base/concurrency';
-import { prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import { readEvents } from '../../../../src/core/etcd/internal/pastEvents';
 import { hasReliableProgress } from '../../../../src/core/etcd/internal/watch/watchStream';

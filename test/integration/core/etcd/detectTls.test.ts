@@ -3,7 +3,8 @@ import { createServer as createHttpServer } from 'node:http';
 import { createSecureServer } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Server, type Socket } from 'node:net';
-import { detectTls, openEtcd } from '../../../../src/core/etcd/openEtcd';
+import { detectTls } from '../../../../src/core/etcd/detectTls';
+import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { freePorts, makeCertificates, rejectsWith, type StartEtcdOptions, withEtcd } from '../../../support/etcd';
 
 /** As a server with TLS does that rejects the client before its certificate is sent, such as one behind a firewall. */

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
-import { collectFacts } from '../../../../src/core/health/checkHealth';
+import { collectFacts } from '../../../../src/core/health/collectFacts';
 import { rejectsWith, type StartedEtcd, withEtcd } from '../../../support/etcd';
 import { eventually } from '../../../support/eventually';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import type { LostWrite } from '../../../../src/core/etcd/clusterTypes';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
+import type { LostWrite } from '../../../../src/core/etcd/lostWrite';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd';
 import { eventually } from '../../../support/eventually';

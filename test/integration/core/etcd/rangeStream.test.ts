@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type KeyValue, prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
+import type { KeyValue } from '../../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { walkValues } from '../../../../src/core/keyspace/walkKeys';
+import { walkValues } from '../../../../src/core/keyspace/walkValues';
 import { loadKeys } from '../../../bench/snapshot/loadKeys';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd';
 

@@ -4,9 +4,9 @@ import { type AddressInfo, connect as connectTcp, createServer as createTcpServe
 import { pipeline } from 'node:stream';
 import { connect, createServer } from 'node:tls';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { TlsOptions } from '../../../../src/core/etcd/clusterTypes';
-import type { Route } from '../../../../src/core/etcd/endpoint';
 import { type EtcdOptions, openEtcd } from '../../../../src/core/etcd/openEtcd';
+import type { TlsOptions } from '../../../../src/core/etcd/tlsOptions';
+import type { Route } from '../../../../src/core/etcd/transport';
 import {
   type RunningEtcd,
   rejectsWith,

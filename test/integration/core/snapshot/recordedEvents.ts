@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../../src/core/base/bytes';
 import { groupBy } from '../../../../src/core/base/collections';
 import { hasCode } from '../../../../src/core/base/errors';
-import { prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import type { WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 

@@ -3,10 +3,10 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
-import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/liveHistory';
+import { type DeletedKey, deletedKeys } from '../../../../src/core/keyspace/deletedKeys';
 import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { plainCodec } from '../../../../src/core/writes/changePlan';
 import { carryOutRestoration, planRestoration } from '../../../../src/core/writes/restoration';
+import { plainCodec } from '../../../../src/core/writes/valueCodec';
 import { startEtcd } from '../../../support/etcd';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { bytesFromText, equalBytes } from '../../../../src/core/base/bytes';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { openWriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '../../../../src/core/snapshot/openWriteAheadLog';
 import { applyChanges } from '../../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../../src/core/writes/changePlan';
 import { type EtcdMember, restoreSnapshot, startEtcd, withEtcd } from '../../../support/etcd';

@@ -4,17 +4,13 @@ import { copyFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
 import { useProcessors } from '../../../../src/core/base/processors';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import {
-  describeSnapshot,
-  openSnapshot,
-  type SnapshotStore,
-  snapshotStatus,
-} from '../../../../src/core/snapshot/openSnapshot';
+import { describeSnapshot, openSnapshot, snapshotStatus } from '../../../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
 import { findEtcd, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { seededRandom } from '../../../support/seededRandom';
 import { temporaryFolder } from '../../../support/temporaryFolder';

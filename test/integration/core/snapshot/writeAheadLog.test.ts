@@ -3,13 +3,11 @@ import { cp, readdir, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
 import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption/configurationText';
-import { readLoggedPuts } from '../../../../src/core/snapshot/logFiles';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
+import { readLoggedPuts } from '../../../../src/core/snapshot/loggedPuts';
 import { withEtcd } from '../../../support/etcd';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { compareBytes, equalBytes, startsWithBytes } from '../../../../src/core/base/bytes';
-import { endOfKeyspace, nextKey, prefixEnd, prefixRange } from '../../../../src/core/base/keyValue';
+import { endOfKeyspace, nextKey, prefixEnd, prefixRange } from '../../../../src/core/base/keyRange';
 import { seededRandom } from '../../../support/seededRandom';
 
 const bytes = (...values: number[]) => Uint8Array.from(values);

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, utimes } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { makeOwnFolder, noteProcess, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownFiles';
+import { makeOwnFolder, noteProcess, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownFolders';
 import { skip } from '../../../support/skip';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 import { skipOnWindows } from '../../../support/windows';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { text as readAll } from 'node:stream/consumers';
-import { streamAsUtf8, toUtf8 } from '../../../../src/core/base/regularFile';
+import { streamAsUtf8, toUtf8 } from '../../../../src/core/base/textFile';
 import { encodingsOfWindows } from '../../../support/encodingsOfWindows';
 
 describe('a text file', () => {

@@ -2,21 +2,19 @@ import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { decryptAtRest, encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
-import { localProviderKinds, localProviders } from '../../../../src/core/encryption/atRestEnvelope';
+import { type ConfigurationError, isConfigurationError } from '../../../../src/core/encryption/configurationError';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
+import { decryptAtRest } from '../../../../src/core/encryption/decryptAtRest';
+import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
 import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption/configurationText';
-import {
-  type ConfigurationError,
   type EncryptionProvider,
   groupResourceFrom,
   groupResourceText,
-  isConfigurationError,
   providersOf,
 } from '../../../../src/core/encryption/encryptionConfiguration';
+import { localProviderKinds, localProviders } from '../../../../src/core/encryption/localProviders';
 import { parseAtRest } from '../../../../src/core/encryption/parseAtRest';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
 
 const secret16 = Buffer.from('sixteen bytes ok').toString('base64');
 const secret32 = Buffer.from('thirty-two bytes are this long..').toString('base64');

@@ -6,7 +6,7 @@ import {
   sealAesGcm,
   sealExtendedNonceGcm,
   sealSecretbox,
-} from '../../../../src/core/encryption/atRestEnvelope';
+} from '../../../../src/core/encryption/internal/envelope/ciphers';
 import { writeEncryptedObject } from '../../../../src/core/encryption/internal/envelope/encryptedObject';
 
 /** Encrypted values made by hand, for what the real cluster's state lacks. */

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
 import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
-import type { EncryptionPolicy } from '../../../../src/core/encryption/auditReport';
-import { policyPrefixes } from '../../../../src/core/encryption/auditReport';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
+import type { EncryptionPolicy } from '../../../../src/core/encryption/encryptionPolicy';
+import { policyPrefixes } from '../../../../src/core/encryption/encryptionPolicy';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');

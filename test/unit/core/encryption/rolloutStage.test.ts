@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption/configurationText';
-import { nextRolloutFile, rolloutStage } from '../../../../src/core/encryption/keyUse';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
+import { nextRolloutFile, rolloutStage } from '../../../../src/core/encryption/rolloutStage';
 
 describe('the files of a rollout', () => {
   const plugin = { name: 'vault', endpoint: 'unix:///run/kms.sock' };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import type { Transport } from '../../../../src/core/etcd/endpoint';
-import { parseEndpoints, usualMetricsAddresses } from '../../../../src/core/etcd/endpoint';
+import { usualMetricsAddresses } from '../../../../src/core/etcd/advertisedAddress';
+import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
+import type { Transport } from '../../../../src/core/etcd/transport';
 
 describe('the usual addresses of metrics', () => {
   const ssh = { routeTo: () => assert.fail(), close: () => undefined };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import { WatchResponseReader } from '../../../../src/core/etcd/internal/watch/watchMessages';
 import {

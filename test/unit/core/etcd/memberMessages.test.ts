@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { isLoopback } from '../../../../src/core/base/thisMachine';
-import { advertisedAddress, type Endpoint, parseEndpoints } from '../../../../src/core/etcd/endpoint';
+import { isLoopback } from '../../../../src/core/base/localAddresses';
+import { advertisedAddress } from '../../../../src/core/etcd/advertisedAddress';
+import { type Endpoint, parseEndpoints } from '../../../../src/core/etcd/endpoint';
 import { statusMethod } from '../../../../src/core/etcd/internal/clusterMessages';
 import {
   alarmListMethod,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type ErrorFacts, hasCode } from '../../../../src/core/base/errors';
-import type { TlsOptions } from '../../../../src/core/etcd/clusterTypes';
 import { checkTlsMaterial } from '../../../../src/core/etcd/internal/tlsMaterial';
+import type { TlsOptions } from '../../../../src/core/etcd/tlsOptions';
 import { makeCertificates } from '../../../support/etcd/certificates';
 
 describe('TLS material', () => {

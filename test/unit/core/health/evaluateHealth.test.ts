@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { evaluateHealth } from '../../../../src/core/health/checkHealth';
 import type { CheckStatus } from '../../../../src/core/health/checkResult';
+import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import type { Problem } from '../../../../src/core/health/healthFacts';
 import { checkList } from '../../../../src/core/health/internal/checks/checkList';
 import {

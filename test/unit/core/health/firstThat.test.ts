@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { firstThat } from '../../../../src/core/health/memberState';
+import { firstThat } from '../../../../src/core/base/concurrency';
 
 describe('firstThat', () => {
   const isEven = (value: number) => value % 2 === 0;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { membersWithoutNode } from '../../../../src/core/health/kubernetesFacts';
+import { membersWithoutNode } from '../../../../src/core/health/membersWithoutNode';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const members = (...names: readonly string[]) => names.map((name, index) => ({ id: BigInt(index + 1), name }));

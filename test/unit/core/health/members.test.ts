@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { clockOffset } from '../../../../src/core/health/internal/members/measureMember';
-import { alarmType, leaderOf, quorumOf, statusAlarms } from '../../../../src/core/health/memberState';
+import { leaderOf, quorumOf } from '../../../../src/core/health/quorum';
+import { alarmType, statusAlarms } from '../../../../src/core/health/statusAlarms';
 import { memberFacts, statusFacts, unreachable } from '../../../support/healthFacts';
 
 describe('clockOffset', () => {

@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  countOf,
-  difference,
-  type Histogram,
-  HistogramBuilder,
-  MetricsMemory,
-  prometheusSamples,
-  quantile,
-} from '../../../../src/core/health/memberMetrics';
-import { readMemberMetrics, wantedFamilies } from '../../../../src/core/health/readMetrics';
+import { countOf, difference, type Histogram, HistogramBuilder, quantile } from '../../../../src/core/health/histogram';
+import { MetricsMemory } from '../../../../src/core/health/memberMetrics';
+import { prometheusSamples } from '../../../../src/core/health/prometheusText';
+import { readMemberMetrics, wantedFamilies } from '../../../../src/core/health/readMemberMetrics';
 import { seededRandom } from '../../../support/seededRandom';
 
 function samples(text: string) {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import type { CheckId } from '../../../../src/core/health/checkHealth';
-import { evaluateHealth } from '../../../../src/core/health/checkHealth';
 import type { CheckStatus } from '../../../../src/core/health/checkResult';
-import { defaultThresholds, type ThresholdName } from '../../../../src/core/health/checkResult';
+import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
+import type { CheckId } from '../../../../src/core/health/healthReport';
+import { defaultThresholds, type ThresholdName } from '../../../../src/core/health/thresholds';
 import { allTook, healthFacts, memberFacts, metricsFacts, statusFacts, takenAt } from '../../../support/healthFacts';
 
 const hour = 60 * 60 * 1000;

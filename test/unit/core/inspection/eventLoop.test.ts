@@ -4,7 +4,7 @@ import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { type Collector, inspect } from '../../../../src/core/inspection/inspect';
 import { searchValues } from '../../../../src/core/inspection/searchValues';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { walkValues } from '../../../../src/core/keyspace/walkKeys';
+import { walkValues } from '../../../../src/core/keyspace/walkValues';
 import { maxAtOnce } from '../../../../src/core/kubernetes/textThread';
 import { parseFieldQuery } from '../../../../src/core/kubernetes/valueQuery';
 import { withLoopTurns } from '../../../support/loopTurns';

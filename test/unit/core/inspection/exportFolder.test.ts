@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { exportFolder } from '../../../../src/core/inspection/exportKeys';
+import { exportFolder } from '../../../../src/core/inspection/exportFolder';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { temporaryFolder } from '../../../support/temporaryFolder';

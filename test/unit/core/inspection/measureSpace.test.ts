@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { type Area, measureSpace, SpaceTree, type Totals } from '../../../../src/core/inspection/measureSpace';
+import { SpaceTree } from '../../../../src/core/inspection/internal/spaceTree';
+import { measureSpace } from '../../../../src/core/inspection/measureSpace';
+import type { Area, Totals } from '../../../../src/core/inspection/spaceTotals';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { isJsonObject } from '../../../../src/core/kubernetes/json';

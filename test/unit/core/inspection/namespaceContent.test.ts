@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { namespaceContent } from '../../../../src/core/inspection/relatedObjects';
+import { namespaceContent } from '../../../../src/core/inspection/namespaceContent';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const contentOf = (keys: readonly string[], namespace: string) =>

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readNames } from '../../../../src/capabilities/values/clusterObjects';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { objectUsers } from '../../../../src/core/inspection/relatedObjects';
+import { objectUsers } from '../../../../src/core/inspection/objectUsers';
 import { usersText } from '../../../../src/vscode/values/references/usersText';
 import { storedKeys, truthFiles } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';

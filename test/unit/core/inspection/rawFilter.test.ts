@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { RawFilter } from '../../../../src/core/inspection/searchValues';
+import { RawFilter } from '../../../../src/core/inspection/rawFilter';
 import { encodeNew } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { findKind, knownKinds, type MessageType } from '../../../../src/core/kubernetes/schema';
 import { parseFieldQuery } from '../../../../src/core/kubernetes/valueQuery';

@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
+import { prefixRange } from '../../../../src/core/base/keyRange';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
-import { prefixRange } from '../../../../src/core/base/keyValue';
 import { storedVersions } from '../../../../src/core/inspection/storedVersions';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { walkValues } from '../../../../src/core/keyspace/walkKeys';
-import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
+import { walkValues } from '../../../../src/core/keyspace/walkValues';
+import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
 import { unpackDemoSnapshot } from '../../../support/demo/demoEtcd';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
 import { useProcessors } from '../../../../src/core/base/processors';
-import { mapPages, minKeysOfThread } from '../../../../src/core/inspection/inspect';
 import { leftoversTask, summarizeObject } from '../../../../src/core/inspection/internal/leftovers/objectFacts';
-import { orderTask, type TaskOrder } from '../../../../src/core/inspection/valueTasks';
-import type { Summary } from '../../../../src/core/keyspace/keyCache';
+import { mapPages, minKeysOfThread } from '../../../../src/core/inspection/valueMapper';
+import { orderTask, type TaskOrder } from '../../../../src/core/inspection/valueTask';
+import type { Summary } from '../../../../src/core/keyspace/cachedPage';
 import { storedKeys } from '../../../support/kubernetesA';
 
 describe('the values of a large walk', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { countKeys, sampleKeys } from '../../../../src/core/keyspace/keyReads';
+import { countKeys, sampleKeys } from '../../../../src/core/keyspace/countKeys';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { MemoryReader } from '../../../support/memoryReader';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { delimitersFrom, parentOf, withoutDelimiter } from '../../../../src/core/keyspace/keyPattern';
+import { delimitersFrom, parentOf, withoutDelimiter } from '../../../../src/core/keyspace/delimiters';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
 import { MemoryReader } from '../../../support/memoryReader';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { keyFromPath, pathFromKey } from '../../../../src/core/keyspace/keyText';
+import { keyFromPath, pathFromKey } from '../../../../src/core/keyspace/keyPath';
 import { seededRandom } from '../../../support/seededRandom';
 
 describe('keyPath', function () {

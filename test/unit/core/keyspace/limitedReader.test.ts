@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { endOfKeyspace, type KeyRange, prefixRange, type RangeRequest } from '../../../../src/core/base/keyValue';
+import { endOfKeyspace, type KeyRange, prefixRange } from '../../../../src/core/base/keyRange';
+import type { RangeRequest } from '../../../../src/core/base/keyValue';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { isInRange, reaches, type Span } from '../../../../src/core/keyspace/keyspaceReader';
 import { keyText } from '../../../../src/core/keyspace/keyText';
+import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/limitedReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/readableKeyspace';
+import { isInRange, reaches, type Span } from '../../../../src/core/keyspace/spans';
 import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 

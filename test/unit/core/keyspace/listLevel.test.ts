@@ -8,8 +8,8 @@ import {
   startsWithBytes,
 } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import type { LevelChild, LevelCursor } from '../../../../src/core/keyspace/keyReads';
 import { keyText } from '../../../../src/core/keyspace/keyText';
+import type { LevelChild, LevelCursor } from '../../../../src/core/keyspace/levelChild';
 import { type LevelPage, type ListLevelOptions, listLevel } from '../../../../src/core/keyspace/listLevel';
 import { MemoryReader } from '../../../support/memoryReader';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { listLevel, listPageBefore } from '../../../../src/core/keyspace/listLevel';
+import { listLevel } from '../../../../src/core/keyspace/listLevel';
+import { listPageBefore } from '../../../../src/core/keyspace/pageBefore';
 import { MemoryReader } from '../../../support/memoryReader';
 import { seededRandom } from '../../../support/seededRandom';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { readKey, readPast } from '../../../../src/core/keyspace/keyReads';
+import { readKey, readPast } from '../../../../src/core/keyspace/readKey';
 import { MemoryReader } from '../../../support/memoryReader';
 
 describe('reading one key', () => {

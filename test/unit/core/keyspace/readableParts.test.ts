@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { type KeyRange, prefixRange } from '../../../../src/core/base/keyValue';
+import { type KeyRange, prefixRange } from '../../../../src/core/base/keyRange';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import { isReadable, readablePrefixes, unitedSpans } from '../../../../src/core/keyspace/readableKeyspace';
+import { unitedSpans } from '../../../../src/core/keyspace/limitedReader';
+import { isReadable, readablePrefixes } from '../../../../src/core/keyspace/readableKeyspace';
 
 const prefix = (text: string): KeyRange => prefixRange(bytesFromText(text));
 const key = (text: string): KeyRange => ({ key: bytesFromText(text) });

@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
-import { prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
 import { readerAtRevision } from '../../../../src/core/keyspace/keyspaceReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
+import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 

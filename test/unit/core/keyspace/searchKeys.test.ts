@@ -3,12 +3,8 @@ import { bytesFromText, compareBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import { keyPattern } from '../../../../src/core/keyspace/keyPattern';
 import { keyText } from '../../../../src/core/keyspace/keyText';
-import {
-  type SearchKeysOptions,
-  type SearchProgress,
-  searchKeys,
-  walkKeys,
-} from '../../../../src/core/keyspace/walkKeys';
+import { type SearchKeysOptions, type SearchProgress, searchKeys } from '../../../../src/core/keyspace/searchKeys';
+import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 import { seededRandom } from '../../../support/seededRandom';
 

@@ -3,7 +3,8 @@ import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import type { CallOptions, KeyValue, RangeRequest } from '../../../../src/core/base/keyValue';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
-import { searchKeys, walkValues } from '../../../../src/core/keyspace/walkKeys';
+import { searchKeys } from '../../../../src/core/keyspace/searchKeys';
+import { walkValues } from '../../../../src/core/keyspace/walkValues';
 import { MemoryReader } from '../../../support/memoryReader';
 
 const partSize = 3_000;

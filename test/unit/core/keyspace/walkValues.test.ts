@@ -3,10 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../../src/core/base/errors';
 import { Pace } from '../../../../src/core/keyspace/internal/pace';
-import { PageSize } from '../../../../src/core/keyspace/keyReads';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { type WalkValuesOptions, walkKeys, walkValues } from '../../../../src/core/keyspace/walkKeys';
+import { PageSize } from '../../../../src/core/keyspace/pageSize';
+import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
+import { type WalkValuesOptions, walkValues } from '../../../../src/core/keyspace/walkValues';
 import { type KeyChange, MemoryReader } from '../../../support/memoryReader';
 import { seededRandom } from '../../../support/seededRandom';
 

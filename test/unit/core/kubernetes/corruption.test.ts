@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { corruptedAt, decodeValue, looksCutOff } from '../../../../src/core/kubernetes/decodeValue';
+import { corruptedAt, looksCutOff } from '../../../../src/core/kubernetes/corruptedValue';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { encodeEdit } from '../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { isJsonObject } from '../../../../src/core/kubernetes/json';
 import { describeRegistryKey, registryPrefixes } from '../../../../src/core/kubernetes/registryPath';

@@ -1,21 +1,16 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { valueOfNode } from '../../../../src/core/kubernetes/editError';
-import {
-  fieldEdit,
-  fieldHistory,
-  fieldLines,
-  fieldOwners,
-  leafPaths,
-  lineOfChange,
-  objectState,
-} from '../../../../src/core/kubernetes/fieldBlame';
+import { fieldHistory, leafPaths } from '../../../../src/core/kubernetes/fieldHistory';
+import { fieldEdit, fieldLines, lineOfChange } from '../../../../src/core/kubernetes/fieldLines';
+import { fieldOwners } from '../../../../src/core/kubernetes/fieldOwners';
 import { readNodes } from '../../../../src/core/kubernetes/internal/encode/readYamlText';
 import type { JsonValue } from '../../../../src/core/kubernetes/json';
 import { type FieldPath, fieldAt } from '../../../../src/core/kubernetes/json';
+import { objectState } from '../../../../src/core/kubernetes/objectState';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
+import { valueOfNode } from '../../../../src/core/kubernetes/textNode';
 import { storedKeys, truthFiles } from '../../../support/kubernetesA';
 
 // biome-ignore lint/suspicious/noExplicitAny: JSON as the API server returned it

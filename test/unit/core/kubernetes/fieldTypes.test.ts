@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { isKubernetesObject } from '../../../../src/capabilities/values/shared/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
-import { hasWrongFieldType } from '../../../../src/core/kubernetes/objectParts';
+import { hasWrongFieldType } from '../../../../src/core/kubernetes/fieldTypes';
 import { renderJson } from '../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../support/kubernetesA';
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { bytesFromText, concatBytes, emptyBytes } from '../../../../src/core/base/bytes';
 import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
 import { decodeValue, decodeValueMetadata } from '../../../../src/core/kubernetes/decodeValue';
-import { renderHex, renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
+import { renderHex } from '../../../../src/core/kubernetes/renderHex';
+import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../support/kubernetesA';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
-import { decodeValue, invalidJsonAt } from '../../../../src/core/kubernetes/decodeValue';
+import { invalidJsonAt } from '../../../../src/core/kubernetes/corruptedValue';
+import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 
 describe('a text that is meant as JSON', () => {
   const cases: readonly (readonly [string, number | undefined])[] = [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { finalizeCommand, objectCommands } from '../../../../src/core/kubernetes/registryObjects';
+import { finalizeCommand, objectCommands } from '../../../../src/core/kubernetes/kubectlCommands';
 
 const deletionOf = (key: string) => objectCommands({ keys: [bytesFromText(key)], count: 1 }, 'delete');
 

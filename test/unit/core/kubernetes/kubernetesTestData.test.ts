@@ -3,7 +3,8 @@ import { parse } from 'yaml';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { sortedKeys } from '../../../../src/core/kubernetes/internal/render/fieldOrder';
-import { renderJson, renderYaml, writeYaml } from '../../../../src/core/kubernetes/renderValue';
+import { renderJson, renderYaml } from '../../../../src/core/kubernetes/renderValue';
+import { writeYaml } from '../../../../src/core/kubernetes/writeYaml';
 import { kubernetesTestData, type TestObject } from '../../../support/kubernetesTestData';
 
 /** Each with its reason. Names as in the test data, releases in brackets where only theirs differ. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { renderHex } from '../../../../src/core/kubernetes/renderValue';
+import { renderHex } from '../../../../src/core/kubernetes/renderHex';
 
 describe('kubernetes: hex dumps', () => {
   it('shows offset, bytes and printable ASCII, and says what it is', () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
 import type { JsonValue } from '../../../../src/core/kubernetes/json';
-import { writeJson, writeYaml } from '../../../../src/core/kubernetes/renderValue';
+import { writeJson } from '../../../../src/core/kubernetes/renderValue';
+import { writeYaml } from '../../../../src/core/kubernetes/writeYaml';
 import { seededRandom } from '../../../support/seededRandom';
 
 /** Texts that some reader of YAML takes for something else, and ones that only look so. */

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { assumeSetup, distributionOf, writeCommands, writeScript } from '../../../../src/core/nodes/distributions';
-import { check, chooseRevision, waitUntil } from '../../../../src/core/nodes/driver';
-import { blanks, type NodeSetup, type NodeStep, stepsOn, systems } from '../../../../src/core/nodes/nodeProfile';
+import { assumeSetup, distributionOf } from '../../../../src/core/nodes/distributions';
+import { writeCommands, writeScript } from '../../../../src/core/nodes/nodeScript';
+import { blanks, type NodeSetup, systems } from '../../../../src/core/nodes/nodeSetup';
+import { type NodeStep, stepsOn } from '../../../../src/core/nodes/nodeStep';
+import { chooseRevision } from '../../../../src/core/nodes/planRestore';
+import { check, waitUntil } from '../../../../src/core/nodes/scriptGuards';
 import { printSteps } from '../../../../src/report/printSteps';
 import { skip } from '../../../support/skip';
 

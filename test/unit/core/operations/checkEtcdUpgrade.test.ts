@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import type { MemberFacts } from '../../../../src/core/health/healthFacts';
 import type { EtcdUpgradeOptions } from '../../../../src/core/operations/checkEtcdUpgrade';
-import { checkEtcdUpgrade, refusedFlags, upgradeTargets } from '../../../../src/core/operations/checkEtcdUpgrade';
+import { checkEtcdUpgrade, upgradeTargets } from '../../../../src/core/operations/checkEtcdUpgrade';
+import { refusedFlags } from '../../../../src/core/operations/etcdFlags';
 import { healthFacts, memberFacts, statusFacts, unreachable } from '../../../support/healthFacts';
 
 /** What the view shows in addition to a report. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
+import { conditionOfStep } from '../../../../src/core/operations/internal/stepConditions';
 import type { PlanStep } from '../../../../src/core/operations/plan';
-import { conditionOfStep } from '../../../../src/core/operations/plan';
 import { type FreeSpaceOptions, maintenancePlanOf, planFreeSpace } from '../../../../src/core/operations/planFreeSpace';
 import {
   healthFacts,

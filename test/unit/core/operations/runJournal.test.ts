@@ -3,7 +3,7 @@ import { readdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasCode } from '../../../../src/core/base/errors';
 import { RunJournal } from '../../../../src/core/operations/internal/runJournal';
-import { pathOf } from '../../../../src/core/operations/plan';
+import { pathOf } from '../../../../src/core/operations/planJournal';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 
 const clusterId = 99n;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { quorumOf } from '../../../../src/core/health/memberState';
-import { snapshotSources } from '../../../../src/core/operations/saveSnapshot';
+import { quorumOf } from '../../../../src/core/health/quorum';
+import { snapshotSources } from '../../../../src/core/operations/snapshotSources';
 import { rejectsWith } from '../../../support/etcd';
 import { memberFacts, statusFacts } from '../../../support/healthFacts';
 

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ErrorFactName, EtcdscopeError } from '../../../../src/core/base/errors';
+import { formatOf } from '../../../../src/core/snapshot/fileFormat';
 import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
-import { formatOf } from '../../../../src/core/snapshot/unpacking';
 import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 

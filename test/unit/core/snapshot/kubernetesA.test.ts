@@ -3,14 +3,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
-import { type KeyValue, prefixRange } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyRange';
+import type { KeyValue } from '../../../../src/core/base/keyValue';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import {
-  describeSnapshot,
-  openSnapshot,
-  type SnapshotStore,
-  snapshotStatus,
-} from '../../../../src/core/snapshot/openSnapshot';
+import { describeSnapshot, openSnapshot, snapshotStatus } from '../../../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
 import { repositoryRoot } from '../../../support/repositoryRoot';
 import { skip } from '../../../support/skip';
 import { temporaryFile } from '../../../support/temporaryFolder';

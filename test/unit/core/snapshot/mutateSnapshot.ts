@@ -5,7 +5,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { isEtcdscopeError } from '../../../../src/core/base/errors';
-import { endOfKeyspace } from '../../../../src/core/base/keyValue';
+import { endOfKeyspace } from '../../../../src/core/base/keyRange';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
 import { describeSnapshot, openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { compareBytes } from '../../../../src/core/base/bytes';
-import { endOfKeyspace, type KeyValue, type RangeRequest } from '../../../../src/core/base/keyValue';
+import { endOfKeyspace } from '../../../../src/core/base/keyRange';
+import type { KeyValue, RangeRequest } from '../../../../src/core/base/keyValue';
 import type { SnapshotEvent } from '../../../../src/core/snapshot/internal/indexedStore';
-import { openSnapshot, type SnapshotStore } from '../../../../src/core/snapshot/openSnapshot';
+import { openSnapshot } from '../../../../src/core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../../src/core/snapshot/snapshotStore';
 import { rejectsWith } from '../../../support/etcd/rejectsWith';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 import { temporaryFile } from '../../../support/temporaryFolder';

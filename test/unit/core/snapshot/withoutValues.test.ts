@@ -8,7 +8,8 @@ import type { InspectionProgress } from '../../../../src/core/inspection/inspect
 import { measureSpace } from '../../../../src/core/inspection/measureSpace';
 import { searchValues } from '../../../../src/core/inspection/searchValues';
 import { compareKeyspaces } from '../../../../src/core/keyspace/compareKeyspaces';
-import { openWriteAheadLog, type WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
+import { openWriteAheadLog } from '../../../../src/core/snapshot/openWriteAheadLog';
+import type { WriteAheadLog } from '../../../../src/core/snapshot/writeAheadLog';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 import { guardedPut, LogWriter } from './logWriter';
 

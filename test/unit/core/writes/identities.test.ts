@@ -4,8 +4,9 @@ import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import type { JsonObject } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import type { PlannedChange } from '../../../../src/core/writes/changePlan';
-import { plainCodec } from '../../../../src/core/writes/changePlan';
-import { linksOf, withIdentities } from '../../../../src/core/writes/objectIdentities';
+import { withIdentities } from '../../../../src/core/writes/objectIdentities';
+import { linksOf } from '../../../../src/core/writes/objectLinks';
+import { plainCodec } from '../../../../src/core/writes/valueCodec';
 
 describe('objects that are copied into a cluster', () => {
   const [a, b] = ['a', 'b'].map(digit => `${digit.repeat(8)}-1111-4111-8111-${digit.repeat(12)}`) as [string, string];

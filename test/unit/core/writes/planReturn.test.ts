@@ -3,7 +3,7 @@ import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { planReturn } from '../../../../src/core/writes/internal/restoration/planReturn';
 import { replaceUids } from '../../../../src/core/writes/internal/restoration/replaceUids';
-import { linksOf } from '../../../../src/core/writes/objectIdentities';
+import { linksOf } from '../../../../src/core/writes/objectLinks';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 

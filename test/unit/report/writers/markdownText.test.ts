@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import MarkdownIt from 'markdown-it';
-import { visible } from '../../../../src/core/base/safeText';
+import { visible } from '../../../../src/core/base/visibleText';
 import type { Prose } from '../../../../src/report/reportView';
 import { markdownCode, markdownTable, markdownText } from '../../../../src/report/writers/markdownText';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';

@@ -4,10 +4,10 @@ import { healthReport } from '../../../../src/capabilities/health/checks/healthR
 import { quorumView } from '../../../../src/capabilities/health/members/quorumView';
 import { etcdUpgradeView } from '../../../../src/capabilities/maintenance/etcdUpgrade/etcdUpgradeView';
 import { freeSpaceView } from '../../../../src/capabilities/maintenance/operations/freeSpaceView';
-import { evaluateHealth } from '../../../../src/core/health/checkHealth';
-import { defaultThresholds } from '../../../../src/core/health/checkResult';
+import { evaluateHealth } from '../../../../src/core/health/evaluateHealth';
 import type { HealthFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
-import { quorumOf } from '../../../../src/core/health/memberState';
+import { quorumOf } from '../../../../src/core/health/quorum';
+import { defaultThresholds } from '../../../../src/core/health/thresholds';
 import { checkEtcdUpgrade } from '../../../../src/core/operations/checkEtcdUpgrade';
 import { planFreeSpace } from '../../../../src/core/operations/planFreeSpace';
 import {

@@ -10,13 +10,11 @@ import type { SelectedDeletions } from '../../../../src/capabilities/recovery/de
 import { verdictText as restoreVerdict } from '../../../../src/capabilities/recovery/restore/restoreCheckTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
-import { encryptAtRest } from '../../../../src/core/encryption/atRestCiphers';
 import { auditEncryption } from '../../../../src/core/encryption/auditEncryption';
 import type { AuditReport } from '../../../../src/core/encryption/auditReport';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../../src/core/encryption/encryptAtRest';
+import { parseEncryptionConfiguration } from '../../../../src/core/encryption/parseEncryptionConfiguration';
 import { findLeftovers } from '../../../../src/core/inspection/findLeftovers';
 import { measureSpace } from '../../../../src/core/inspection/measureSpace';
 import { storedVersions } from '../../../../src/core/inspection/storedVersions';

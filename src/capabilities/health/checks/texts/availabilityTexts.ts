@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import type { UnusableAddress } from '../../../../core/etcd/endpoint';
-import type { CheckMeasures, CheckOf } from '../../../../core/health/checkHealth';
+import type { UnusableAddress } from '../../../../core/etcd/advertisedAddress';
 import type { MemberFinding } from '../../../../core/health/checkResult';
+import type { CheckMeasures, CheckOf } from '../../../../core/health/healthReport';
 import { proxyReadsText } from '../../../../report/intermediaryText';
 import { adviseOnDefragmenting, describeUnavailable } from '../../../../report/memberStateText';
 import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../../core/base/collections';
-import { isPrerelease } from '../../../../core/health/checkFindings';
+import { isPrerelease } from '../../../../core/health/advisories';
 import { describeCorruptAlarm, describeOutvoted } from '../../../../report/memberStateText';
 import { nameText, numberText } from '../../../../report/messageText';
 import type { Advice, CheckTexts, Cluster } from './checkText';
@@ -231,7 +231,7 @@ function listAge(date: string, age: number): string {
     : l10n.t("etcdscope's list of {date}", { date });
 }
 
-/** Returns the explanation of each advisory in core/health/checkFindings.ts. */
+/** Returns the explanation of each advisory in core/health/hashCheck.ts. */
 export function advisoryTexts(): Readonly<Record<string, string>> {
   return {
     dataInconsistency: l10n.t('A member that is killed under load can lose committed transactions (3.5.0 to 3.5.2).'),

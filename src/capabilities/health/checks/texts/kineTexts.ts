@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { isProblem } from '../../../../core/health/checkResult';
+import { isProblem } from '../../../../core/health/gradeStatus';
 import { bytesText, millisecondsText } from '../../../../report/messageText';
 import type { Advice, CheckTexts } from './checkText';
 

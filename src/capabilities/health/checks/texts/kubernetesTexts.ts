@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../../core/base/collections';
-import { usesPowerShell } from '../../../../core/base/thisMachine';
-import type { CheckMeasures } from '../../../../core/health/checkHealth';
+import { usesPowerShell } from '../../../../core/base/localShell';
+import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { counted, undecodableText } from '../../../../report/foundObjects';
 import {
   andMore,

@@ -1,8 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { CheckId, CheckOf } from '../../../../core/health/checkHealth';
 import type { MemberFinding } from '../../../../core/health/checkResult';
-import { assumeSetup, writeCommands } from '../../../../core/nodes/distributions';
-import type { CertificateRole, System } from '../../../../core/nodes/nodeProfile';
+import type { CheckId, CheckOf } from '../../../../core/health/healthReport';
+import { assumeSetup } from '../../../../core/nodes/distributions';
+import { writeCommands } from '../../../../core/nodes/nodeScript';
+import type { System } from '../../../../core/nodes/nodeSetup';
+import type { CertificateRole } from '../../../../core/nodes/nodeStep';
 import { patient } from '../../../../report/etcdctlCommand';
 import type { Cluster } from './checkText';
 

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../../core/base/bytes';
 import { presentItems } from '../../../../core/base/collections';
-import type { CheckMeasures } from '../../../../core/health/checkHealth';
-import type { SpaceCauses, SpaceUse } from '../../../../core/health/checkResult';
+import type { CheckMeasures } from '../../../../core/health/healthReport';
+import type { SpaceCauses, SpaceUse } from '../../../../core/health/spaceUses';
 import { pathText } from '../../../../core/kubernetes/json';
-import { clearStatusCommand } from '../../../../core/kubernetes/registryObjects';
+import { clearStatusCommand } from '../../../../core/kubernetes/kubectlCommands';
 import { patient } from '../../../../report/etcdctlCommand';
 import { atLimitAdvice } from '../../../../report/foundObjects';
 import { bytesText, durationText, numberText, shortened } from '../../../../report/messageText';

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { crc32cOf } from '../../../base/checksums';
 import { hasCode, throwUnless } from '../../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../../base/regularFile';
-import { readFields, WireReader } from '../../../kubernetes/wireFormat';
+import { readFields, WireReader } from '../../../kubernetes/wireReader';
 import { segmentsIn } from '../../../snapshot/logFiles';
 import { describeSnapshot, readBesideEtcd } from '../../../snapshot/openSnapshot';
 import { type JobOptions, runJob } from '../../../snapshot/runJob';
 import { findRelease } from '../../../snapshot/snapshotDescription';
-import type { DataDirectory, DirectoryProblem } from '../../memberFiles';
+import type { DataDirectory, DirectoryProblem } from '../../memberDirectory';
 
 /** Bytes. A snap file has the members, and the keys of the v2 API. */
 const maxSnapBytes = 256 * 1024 * 1024;

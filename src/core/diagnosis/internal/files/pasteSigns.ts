@@ -1,7 +1,7 @@
 /** Finds out what runs etcd, from what stands around its lines: commands, prefixes and the words of other programs. */
 
 import { recognizeWords } from '../../../nodes/distributions';
-import type { System } from '../../../nodes/nodeProfile';
+import type { System } from '../../../nodes/nodeSetup';
 import type { ReadLog } from '../logs/logReader';
 
 export interface PasteSigns {

@@ -1,7 +1,8 @@
 /** Divides the lines of a file among the processes that wrote them. */
 
 import { withoutUsers } from '../../../kubernetes/hideCredentials';
-import { findArea, hour, maxTime, readOwnFrame } from '../../evidence';
+import { findArea, readOwnFrame } from '../../codeAreas';
+import { hour, maxTime } from '../../evidence';
 import { maxExcerptLines, newRun, type Run } from '../../memberRun';
 import { findProgramMessage, programMessages } from '../../programMessages';
 import { findPod } from '../bundleLayouts';

@@ -2,7 +2,8 @@
 
 import { maxTime, unknownYear } from '../../evidence';
 import { newRun, type Run } from '../../memberRun';
-import { findProgramMessage, type ProgramMessageId, programMessages, refusalIn } from '../../programMessages';
+import { findProgramMessage, type ProgramMessageId, programMessages } from '../../programMessages';
+import { refusalIn } from '../../startRefusals';
 import { isDumpOfObjects } from '../bundleLayouts';
 import { errorWords, type LoggedErrors } from './loggedErrors';
 import { decoded, fieldOf, type LogLine } from './logLine';

@@ -1,9 +1,9 @@
 /** Records what the lines of one process say. Memory does not grow with the length of a log. */
 
-import { limitOfCopy } from '../../../keyspace/walkKeys';
+import { limitOfCopy } from '../../../keyspace/copyKeyspace';
 import { type Evidence, minute, second } from '../../evidence';
-import { flagName, flagsIn } from '../../memberFiles';
 import { type Cost, mergedSpans, type Run, type Signal, type SignalKind } from '../../memberRun';
+import { flagName, flagsIn } from '../../settingsFile';
 import type { Meaning } from './knownMessages';
 import { decoded, durationOf, fieldOf, type LogLine, withoutRequests } from './logLine';
 import { addressIn, reasonOf } from './reasons';

@@ -1,11 +1,13 @@
 /** Causes in what the members answer now, and in their silence. */
 
-import { currentRun, isSeparate } from '../../clusterPicture';
+import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, hour } from '../../evidence';
-import { certain, defaultQuota, findUnusedDatabases, isExplained, likely, type Rule } from '../../finding';
+import { certain, isExplained, likely, type Rule } from '../../finding';
+import { defaultQuota, findUnusedDatabases } from '../../findingDetails';
 import { flagOf, type Member } from '../../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../../liveAnswer';
 import { endOf, lastOf } from '../../memberRun';
+import { isSeparate } from '../../membership';
 import { maxShareWithRoom } from './loadRules';
 import { restoreOf } from './membershipRules';
 

@@ -2,12 +2,12 @@
 
 import { isIP } from 'node:net';
 import { presentItems } from '../../../base/collections';
-import { addressOf, hostOf } from '../../../nodes/nodeProfile';
-import { type Cluster, currentRun, type Failure, isRecent } from '../../clusterPicture';
+import { addressOf, hostOf } from '../../../nodes/urlParts';
+import { type FoundCertificate, isSignedBy } from '../../certificateFile';
+import { type Cluster, currentRun, type Failure, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, second } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
 import { certificatesOf, flagOf, type Member, peerUrlOf } from '../../knownMember';
-import { type FoundCertificate, isSignedBy } from '../../memberFiles';
 import { endOf, lastAbout, type Run, type Signal, signalsOf } from '../../memberRun';
 import type { Reason } from '../logs/reasons';
 import { listedUrlOf } from './membershipRules';

@@ -1,11 +1,12 @@
 /** Causes with which a cluster runs, but refuses writes or is slow. */
 
 import { presentItems } from '../../../base/collections';
-import { defaultThresholds } from '../../../health/checkResult';
-import { countOf, quantile } from '../../../health/memberMetrics';
-import { type Cluster, currentRun, isRecent, memberWithId } from '../../clusterPicture';
+import { countOf, quantile } from '../../../health/histogram';
+import { defaultThresholds } from '../../../health/thresholds';
+import { type Cluster, currentRun, isRecent, memberWithId } from '../../diagnosedCluster';
 import { type Evidence, factIn, hour, isAfter, latestOf, minute, second } from '../../evidence';
-import { certain, costsOf, defaultQuota, type Finding, likely, type Rule } from '../../finding';
+import { certain, type Finding, likely, type Rule } from '../../finding';
+import { costsOf, defaultQuota } from '../../findingDetails';
 import { flagOf, type Member } from '../../knownMember';
 import {
   type Cost,

@@ -1,9 +1,10 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
 
-import { addressOf, hostOf } from '../../../nodes/nodeProfile';
-import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../../clusterPicture';
+import { addressOf, hostOf } from '../../../nodes/urlParts';
+import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../../diagnosedCluster';
 import { isAfter, second } from '../../evidence';
-import { certain, defaultPeerUrl, type Finding, isExplained, likely, type Rule } from '../../finding';
+import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
+import { defaultPeerUrl } from '../../findingDetails';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../../knownMember';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, signalsOf } from '../../memberRun';
 

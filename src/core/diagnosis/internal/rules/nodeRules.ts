@@ -2,15 +2,16 @@
 
 import { isIPv4 } from 'node:net';
 import { textAt } from '../../../kubernetes/json';
-import { manifests } from '../../../nodes/driver';
-import { hostOf, type NodeCertificate } from '../../../nodes/nodeProfile';
-import { currentRun } from '../../clusterPicture';
+import { manifests } from '../../../nodes/kubeadmLayout';
+import type { NodeCertificate } from '../../../nodes/nodeProfile';
+import { hostOf } from '../../../nodes/urlParts';
+import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, factIn, second } from '../../evidence';
 import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId } from '../../finding';
 import { absenceOf, factOnNode, type Member } from '../../knownMember';
 import { isEmptyMember } from '../../liveAnswer';
-import { isLiteral } from '../../memberFiles';
 import { endOf, faultsOf, lastOf } from '../../memberRun';
+import { isLiteral } from '../../settingsFile';
 import { folderOf } from '../bundleLayouts';
 import type { ReadFile } from '../readDiagnostics';
 

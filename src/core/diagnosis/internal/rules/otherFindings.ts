@@ -1,19 +1,11 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
 import { presentItems } from '../../../base/collections';
-import { defaultThresholds } from '../../../health/checkResult';
-import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../../clusterPicture';
+import { defaultThresholds } from '../../../health/thresholds';
+import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../../diagnosedCluster';
 import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../../evidence';
-import {
-  certain,
-  defaultPeerUrl,
-  type Finding,
-  isExplained,
-  likely,
-  type RemarkId,
-  type Rule,
-  type SymptomId,
-} from '../../finding';
+import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../../finding';
+import { defaultPeerUrl } from '../../findingDetails';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../../knownMember';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, signalsOf } from '../../memberRun';
 import { findLastLine } from '../unquotedErrors';

@@ -4,7 +4,7 @@
  */
 
 import type { NodeProfile } from '../../../nodes/nodeProfile';
-import type { Cluster } from '../../clusterPicture';
+import type { Cluster } from '../../diagnosedCluster';
 import type { CauseId, Finding } from '../../finding';
 import type { Member } from '../../knownMember';
 

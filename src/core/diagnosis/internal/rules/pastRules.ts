@@ -1,7 +1,7 @@
 /** Trouble that has ended. Bundles are often collected long after it. */
 
 import { presentItems } from '../../../base/collections';
-import type { Cluster } from '../../clusterPicture';
+import type { Cluster } from '../../diagnosedCluster';
 import { second } from '../../evidence';
 import { certain, type Finding, type RemarkId } from '../../finding';
 import type { Member } from '../../knownMember';

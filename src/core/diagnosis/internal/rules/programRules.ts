@@ -1,7 +1,7 @@
 /** What follows from the words of the programs around etcd. */
 
-import { addressOf } from '../../../nodes/nodeProfile';
-import { type Cluster, currentRun, isRecent } from '../../clusterPicture';
+import { addressOf } from '../../../nodes/urlParts';
+import { type Cluster, currentRun, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, latestOf } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule, type SymptomId } from '../../finding';
 import type { Member } from '../../knownMember';

@@ -1,9 +1,10 @@
 /** What follows from the release of a member, together with its ending or its data. */
 
-import { type Advisory, advisories, isAffected, parseRelease } from '../../../health/checkFindings';
+import { type Advisory, advisories, isAffected, parseRelease } from '../../../health/advisories';
 import { isOlderRelease } from '../../../snapshot/snapshotDescription';
 import { type Evidence, factIn } from '../../evidence';
-import { findVersion, isExplained, likely, type Rule } from '../../finding';
+import { isExplained, likely, type Rule } from '../../finding';
+import { findVersion } from '../../findingDetails';
 import type { Member } from '../../knownMember';
 import { endOf, lastOf, signalsOf } from '../../memberRun';
 

@@ -1,22 +1,12 @@
 /** Causes that keep one member from starting, or that end it. */
 
 import { presentItems } from '../../../base/collections';
-import { type Cluster, currentRun, isAlone } from '../../clusterPicture';
+import { type Cluster, currentRun, isAlone } from '../../diagnosedCluster';
 import { type Evidence, factIn, minute } from '../../evidence';
-import {
-  type CauseId,
-  certain,
-  type Finding,
-  findUnusedDatabases,
-  findVersion,
-  isExplained,
-  likely,
-  type Rule,
-  refusedFlagsOf,
-  witnessOfRemoval,
-} from '../../finding';
+import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
+import { findUnusedDatabases, findVersion, refusedFlagsOf, witnessOfRemoval } from '../../findingDetails';
 import { flagOf, idOf, type Member, ownPeerUrl } from '../../knownMember';
-import type { DirectoryProblem } from '../../memberFiles';
+import type { DirectoryProblem } from '../../memberDirectory';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../../memberRun';
 import { findDefect } from './releaseRules';
 

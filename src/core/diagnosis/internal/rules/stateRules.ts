@@ -1,9 +1,10 @@
 /** Causes that show only if members and nodes are compared with each other. */
 
-import { areCompared, findDifferentData, findListing, findMemberList, isRelated, isReset } from '../../clusterPicture';
 import { factIn } from '../../evidence';
-import { certain, compareAuthorities, isExplained, type Rule } from '../../finding';
+import { certain, isExplained, type Rule } from '../../finding';
+import { compareAuthorities } from '../../findingDetails';
 import { factOnNode } from '../../knownMember';
+import { areCompared, findDifferentData, findListing, findMemberList, isRelated, isReset } from '../../membership';
 import { isProvenHealthy } from './overruling';
 
 export const resetNode: Rule = cluster =>

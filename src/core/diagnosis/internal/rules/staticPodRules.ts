@@ -1,11 +1,13 @@
 /** Settings of the static Pods that do not fit together, and what the runtime knows about the process. */
 
 import { presentItems } from '../../../base/collections';
-import { addressOf } from '../../../nodes/nodeProfile';
+import { addressOf } from '../../../nodes/urlParts';
 import { type Evidence, factIn } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
-import { factOnNode, maxPause } from '../../knownMember';
-import { findMount, isLiteral, listProbePorts } from '../../memberFiles';
+import { factOnNode } from '../../knownMember';
+import { isLiteral } from '../../settingsFile';
+import { findMount, listProbePorts } from '../../staticPodManifest';
+import { maxPause } from '../logs/currentLines';
 import { listManifests } from './nodeRules';
 
 export const podMismatch: Rule = ({ members }, earlier) =>

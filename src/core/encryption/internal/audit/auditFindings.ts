@@ -1,7 +1,5 @@
 /** Derives findings from the counts, with one pure function per question. */
 
-import { candidateId } from '../../atRestCiphers';
-import { findLocalProvider } from '../../atRestEnvelope';
 import {
   type AuditFinding,
   type AuditScope,
@@ -20,6 +18,8 @@ import {
   isLocalProvider,
   providersOf,
 } from '../../encryptionConfiguration';
+import { candidateId } from '../../keyCandidates';
+import { findLocalProvider } from '../../localProviders';
 import type { ClassTally } from './classTally';
 import type { LoggedPlaintext } from './loggedPlaintext';
 import type { ExampleKind, ResourceTally } from './resourceTally';

@@ -1,10 +1,11 @@
 import { BoundedMap } from '../../../base/collections';
 import type { KeyValue } from '../../../base/keyValue';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
-import { type Candidate, candidatesFor, provenPlaintext, type ResourceKeys } from '../../atRestCiphers';
-import type { OpenResult } from '../../atRestEnvelope';
 import { others, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../auditReport';
+import { provenPlaintext } from '../../decryptAtRest';
+import { type Candidate, candidatesFor, type ResourceKeys } from '../../keyCandidates';
 import type { ReadEnvelope } from '../../parseAtRest';
+import type { OpenResult } from '../envelope/ciphers';
 
 /** How many values to decrypt to verify the keys: the first ones of each resource, provider and key; all; or none. */
 export type Verification = 'sample' | 'all' | 'none';

@@ -3,7 +3,7 @@ import { getOrCreate } from '../../../base/collections';
 import { throwIfUnexpected } from '../../../base/errors';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { hasPastValues, type PastValues } from '../../../keyspace/writeHistory';
+import { hasPastValues, type PastValues } from '../../../keyspace/pastValues';
 import type { EarlierPlaintext } from '../../auditReport';
 import type { ResourceTally } from './resourceTally';
 

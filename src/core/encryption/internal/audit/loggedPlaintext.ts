@@ -1,5 +1,5 @@
 import { hasAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
-import { readLoggedPuts } from '../../../snapshot/logFiles';
+import { readLoggedPuts } from '../../../snapshot/loggedPuts';
 
 /** Plaintext in a copy of a member's write-ahead log. etcd keeps it there until newer writes replace its files. */
 export interface LoggedPlaintext {

@@ -2,10 +2,12 @@ import { bytesFromText, latin1FromBytes } from '../../../base/bytes';
 import { hasCode } from '../../../base/errors';
 import type { KeyValue } from '../../../base/keyValue';
 import { hasAt } from '../../../kubernetes/atRestLabel';
-import { candidatesFor, type KmsCandidate, type KmsDecrypt, keysOfResource, openKms } from '../../atRestCiphers';
-import type { OpenResult } from '../../atRestEnvelope';
 import type { EncryptionConfiguration, ResourceKey } from '../../encryptionConfiguration';
+import { candidatesFor, type KmsCandidate, keysOfResource } from '../../keyCandidates';
+import type { KmsDecrypt } from '../../kmsDecrypt';
+import type { OpenResult } from '../envelope/ciphers';
 import { readEncryptedObject } from '../envelope/encryptedObject';
+import { openKms } from '../envelope/openKms';
 import type { Verification } from './classTally';
 
 export interface PluginSampleOptions {

@@ -1,14 +1,13 @@
 import {
   type AuditScope,
-  type EncryptionPolicy,
   type PolicyResult,
   type PolicyRule,
   type ProviderCount,
-  policyRuleFor,
   type ResourceAudit,
   wasReadWhole,
 } from '../../auditReport';
 import { canonicalName } from '../../encryptionConfiguration';
+import { type EncryptionPolicy, policyRuleFor } from '../../encryptionPolicy';
 
 export interface PolicyFacts {
   readonly resources: readonly ResourceAudit[];

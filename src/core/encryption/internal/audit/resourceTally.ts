@@ -2,11 +2,10 @@ import { emptyBytes, startsWithBytes } from '../../../base/bytes';
 import { BoundedMap, getOrCreate } from '../../../base/collections';
 import type { KeyValue } from '../../../base/keyValue';
 import { isEncryptedAtRest, isReadableAtRest, looksStored } from '../../../kubernetes/atRestLabel';
-import { corruptedAt, decodeValue, looksCutOff } from '../../../kubernetes/decodeValue';
+import { corruptedAt, looksCutOff } from '../../../kubernetes/corruptedValue';
+import { decodeValue } from '../../../kubernetes/decodeValue';
 import { textAt } from '../../../kubernetes/json';
 import { isResourceName } from '../../../kubernetes/registryObjects';
-import { keysOfResource, type ResourceKeys } from '../../atRestCiphers';
-import type { OpenResult } from '../../atRestEnvelope';
 import {
   type AtRestProvider,
   type AuditedObject,
@@ -22,7 +21,9 @@ import {
   providersOf,
   type ResourceKey,
 } from '../../encryptionConfiguration';
+import { keysOfResource, type ResourceKeys } from '../../keyCandidates';
 import { isKnownFormat, type ReadEnvelope, readEnvelope } from '../../parseAtRest';
+import type { OpenResult } from '../envelope/ciphers';
 import { ClassTally, isMerelyStale, type Judgement, type Verification } from './classTally';
 
 export interface TallySettings {

@@ -1,11 +1,7 @@
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, visit } from 'yaml';
 import { readYamlDocuments, YamlNestingError } from '../../../base/yamlDocuments';
-import { providerKinds } from '../../atRestEnvelope';
-import {
-  ConfigurationError,
-  type ConfigurationProblem,
-  type ConfigurationProblemCode,
-} from '../../encryptionConfiguration';
+import { ConfigurationError, type ConfigurationProblem, type ConfigurationProblemCode } from '../../configurationError';
+import { providerKinds } from '../../localProviders';
 
 /** Characters. A file with a hundred keys has several thousand. Each thousand takes milliseconds to parse. */
 const maxCharacters = 32 * 1024;

@@ -4,8 +4,8 @@
  */
 
 import { sumOf } from '../../../base/collections';
-import { type LocalProviderKind, localProviders, providerKinds } from '../../atRestEnvelope';
 import { EncryptionKey, type EncryptionProvider, type KmsProvider, kmsDefaults } from '../../encryptionConfiguration';
+import { type LocalProviderKind, localProviders, providerKinds } from '../../localProviders';
 import type { ConfigurationNode } from './configurationNode';
 import type { ConfigurationReader } from './configurationReader';
 

@@ -3,8 +3,8 @@
  */
 
 import { concatBytes, emptyBytes, textFromBytes } from '../../../base/bytes';
-import { ProblemError, problemOf } from '../../../kubernetes/json';
-import { WireReader, wireType } from '../../../kubernetes/wireFormat';
+import { ProblemError, problemOf } from '../../../kubernetes/decodingProblem';
+import { WireReader, wireType } from '../../../kubernetes/wireReader';
 import type {
   EncryptedObject,
   EnvelopePart,

@@ -2,7 +2,8 @@
 
 import { sumOf } from '../../../base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../base/errors';
-import type { KeyspaceReader, Span } from '../../../keyspace/keyspaceReader';
+import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
+import type { Span } from '../../../keyspace/spans';
 import { endsConnection, type Watchable, type WatchEvent } from '../../watchKeys';
 
 export interface FollowedSpans {

@@ -1,8 +1,9 @@
 import { batchesOf, runsOf, sumOf } from '../../../base/collections';
 import { hasCode } from '../../../base/errors';
-import { type CallOptions, type KeyValue, nextKey, type RangeRequest, type RangeResult } from '../../../base/keyValue';
-import { keysOfProbe, PageSize } from '../../../keyspace/keyReads';
+import { nextKey } from '../../../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../../base/keyValue';
 import { type KeyspaceReader, keysTogether } from '../../../keyspace/keyspaceReader';
+import { keysOfProbe, PageSize } from '../../../keyspace/pageSize';
 import type { ValueBudget } from '../../watchKeys';
 
 /** Keys that exist at a revision. */

@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { onAbort } from '../../../base/concurrency';
+import { onAbort } from '../../../base/abortSignals';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../../base/errors';
-import type { CertificateDetails, PeerCertificate } from '../../clusterTypes';
+import type { CertificateDetails, PeerCertificate } from '../../certificates';
 import { checkServer, connectUnverified, explainKeyUsage, readSentCertificates } from '../../connectTls';
-import type { Target } from '../../endpoint';
+import type { Target } from '../../transport';
 import { describeCertificate } from '../tls/certificateDetails';
 import type { TlsMaterial } from '../tlsMaterial';
 

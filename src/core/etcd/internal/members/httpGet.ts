@@ -6,9 +6,9 @@ import { type Duplex, pipeline } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { EtcdscopeError } from '../../../base/errors';
-import type { HttpAnswer } from '../../clusterTypes';
 import { connectVerified } from '../../connectTls';
-import { requestAddressOf, type Target } from '../../endpoint';
+import type { HttpAnswer } from '../../memberStatus';
+import { requestAddressOf, type Target } from '../../transport';
 import type { TlsMaterial } from '../tlsMaterial';
 import { httpProblem, serverCertificate } from './handshake';
 

@@ -1,9 +1,10 @@
 /** Finds out whether an endpoint is the address of one member, or of a program that forwards to several. Only reads. */
 
-import type { MemberCallOptions } from '../../../base/concurrency';
 import { isEtcdscopeError, throwUnless } from '../../../base/errors';
-import { parseRoute } from '../../../base/locations';
-import { type Intermediary, isListOfProxies, type Members } from '../../clusterTypes';
+import { parseRoute } from '../../../base/routeName';
+import type { MemberCallOptions } from '../../../base/timers';
+import { type Intermediary, isListOfProxies } from '../../intermediary';
+import type { Members } from '../../memberStatus';
 
 /**
  * The calls that {@link Intermediaries} experiments with. The header of a member list names the member that has

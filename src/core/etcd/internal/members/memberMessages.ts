@@ -1,7 +1,7 @@
 /** Messages that one member answers about itself. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto. */
 
 import { emptyBytes } from '../../../base/bytes';
-import type { KeyspaceHash } from '../../clusterTypes';
+import type { KeyspaceHash } from '../../memberStatus';
 import { headerField } from '../header';
 import { decoderOf, encoded, field, listField, type Method, readInt64, readUint64, writeInt64 } from '../wire';
 

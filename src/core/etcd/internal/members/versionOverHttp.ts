@@ -1,6 +1,6 @@
 import { connect } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
-import { addressOf, type Target } from '../../endpoint';
+import { addressOf, type Target } from '../../transport';
 import type { TlsMaterial } from '../tlsMaterial';
 import { HttpReader } from './httpGet';
 

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import type { CertificateDetails } from '../../clusterTypes';
+import type { CertificateDetails } from '../../certificates';
 
 const maxNames = 100;
 const maxCharacters = 200;

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { CallCredentials, ChannelCredentials, type experimental } from '@grpc/grpc-js';
-import { onAbort } from '../../../base/concurrency';
+import { onAbort } from '../../../base/abortSignals';
 import { throwIfAborted } from '../../../base/errors';
 import { connectVerified } from '../../connectTls';
-import type { Target } from '../../endpoint';
+import type { Target } from '../../transport';
 import type { TlsMaterial } from '../tlsMaterial';
 
 /**

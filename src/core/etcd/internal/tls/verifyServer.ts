@@ -10,7 +10,7 @@
 import { X509Certificate } from 'node:crypto';
 import { getOrCreate } from '../../../base/collections';
 import { EtcdscopeError } from '../../../base/errors';
-import { type CertificateDetails, type CertificateFlaw, hasValidSignature } from '../../clusterTypes';
+import { type CertificateDetails, type CertificateFlaw, hasValidSignature } from '../../certificates';
 import { certificateBlocks } from '../tlsMaterial';
 import { describeCertificate } from './certificateDetails';
 import { type CertificateFields, readCertificateFields } from './certificateFields';

@@ -1,8 +1,8 @@
-import { Emitter } from '../../../base/disposable';
+import { Emitter } from '../../../base/emitter';
 import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../base/errors';
 import type { CallOptions, RangeRequest } from '../../../base/keyValue';
 import { maxPastRevisions, maxReplayedRevisions, minCostlyRevisions } from '../../../keyspace/writeHistory';
-import type { MemberStatus } from '../../clusterTypes';
+import type { MemberStatus } from '../../memberStatus';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';
 import type { ClusterHistory } from '../clusterHistory';
 import { minSplitRevisions, splitReplay } from './splitReplay';

@@ -1,5 +1,5 @@
 import { setImmediate as othersRun } from 'node:timers/promises';
-import { onAbort } from '../../../base/concurrency';
+import { onAbort } from '../../../base/abortSignals';
 import { EtcdscopeError, hasCode } from '../../../base/errors';
 import { later } from '../../../base/keyValue';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';

@@ -1,9 +1,10 @@
 /** Checks for the alarms that etcd itself raises. */
 
-import { hashKv, nameOutvoted } from '../../checkFindings';
-import type { CheckResult, CheckStatus, Evaluation, SpaceCauses } from '../../checkResult';
+import type { CheckResult, CheckStatus, Evaluation } from '../../checkResult';
+import { hashKv, nameOutvoted } from '../../hashCheck';
 import type { AlarmFacts, AlarmType, HealthFacts, MemberFacts } from '../../healthFacts';
-import { enoughSpace, spaceOf } from '../../memberState';
+import { enoughSpace, spaceOf } from '../../memberSpace';
+import type { SpaceCauses } from '../../spaceUses';
 import { findingOf, hex, type MemberAnswer, reported, withLargest } from './checkTools';
 import { defineCheck } from './defineCheck';
 

@@ -1,14 +1,7 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
 
-import {
-  type CheckStatus,
-  type Evaluation,
-  failedMemberStatus,
-  gravestStatus,
-  type MemberFinding,
-  memberCountStatus,
-  quorumStatus,
-} from '../../checkResult';
+import type { CheckStatus, Evaluation, MemberFinding } from '../../checkResult';
+import { failedMemberStatus, gravestStatus, memberCountStatus, quorumStatus } from '../../gradeStatus';
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts, QuorumFacts } from '../../healthFacts';
 import {
   findCutOff,
@@ -18,13 +11,13 @@ import {
   readProblemOf,
   type Unavailability,
 } from '../../judgeMembers';
+import type { MemberState } from '../../memberState';
 import {
   unusedEndpoints as endpointsWithoutMember,
   findUnusedHosts,
   hasSharedEndpoint,
-  type MemberState,
   unreachedPeers,
-} from '../../memberState';
+} from '../../quorum';
 import { movedPeerUrl } from '../members/unreachedPeers';
 import { findingOf, firstProblem, hex, type MemberAnswer, reported, worstStatus } from './checkTools';
 import { defineCheck } from './defineCheck';

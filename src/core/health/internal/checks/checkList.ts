@@ -1,4 +1,6 @@
-import { hashKv, largeObjects, restoredRevision } from '../../checkFindings';
+import { hashKv } from '../../hashCheck';
+import { largeObjects } from '../../largeObjectsCheck';
+import { restoredRevision } from '../../restoredRevisionCheck';
 import { alarmCorrupt, alarmNoSpace, alarmOther } from './alarms';
 import {
   advertisedAddresses,

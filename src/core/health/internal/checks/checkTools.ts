@@ -3,21 +3,12 @@
  * report.
  */
 
-import type { MemberStatus } from '../../../etcd/clusterTypes';
-import {
-  type Allowance,
-  type CheckStatus,
-  type Evaluation,
-  grade,
-  graver,
-  type Limit,
-  type MemberFinding,
-  type ReportedProblem,
-  type SpaceCauses,
-  spaceUses,
-} from '../../checkResult';
+import type { MemberStatus } from '../../../etcd/memberStatus';
+import type { Allowance, CheckStatus, Evaluation, Limit, MemberFinding, ReportedProblem } from '../../checkResult';
+import { grade, graver } from '../../gradeStatus';
 import type { Fact, HealthFacts, MemberFacts, Problem } from '../../healthFacts';
-import { smallestQuota, spaceOf } from '../../memberState';
+import { smallestQuota, spaceOf } from '../../memberSpace';
+import { type SpaceCauses, spaceUses } from '../../spaceUses';
 
 /** Returns the worst of the known statuses; `unknown` only if none is known. */
 export function worstStatus(statuses: readonly CheckStatus[]): CheckStatus {

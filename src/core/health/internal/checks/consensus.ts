@@ -1,9 +1,9 @@
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
 
-import { type Evaluation, mapFact } from '../../checkResult';
-import { type HealthFacts, known, type MemberFacts } from '../../healthFacts';
+import type { Evaluation } from '../../checkResult';
+import { type HealthFacts, known, type MemberFacts, mapFact } from '../../healthFacts';
 import { findCutOff } from '../../judgeMembers';
-import { highestOf } from '../../memberState';
+import { highestOf } from '../../quorum';
 import {
   findingOfStatus,
   firstProblem,

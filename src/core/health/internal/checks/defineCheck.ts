@@ -1,5 +1,6 @@
-import type { CheckTheme, Evaluation, HealthThresholds } from '../../checkResult';
+import type { CheckTheme, Evaluation } from '../../checkResult';
 import type { HealthFacts } from '../../healthFacts';
+import type { HealthThresholds } from '../../thresholds';
 
 /** Judges the facts. The same facts always produce the same result. */
 export type CheckRule<Measures> = (facts: HealthFacts, thresholds: HealthThresholds) => Evaluation<Measures>;

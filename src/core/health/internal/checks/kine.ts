@@ -1,6 +1,7 @@
 /** Checks of kine that replace those of the members. */
 
-import { type Evaluation, grade } from '../../checkResult';
+import type { Evaluation } from '../../checkResult';
+import { grade } from '../../gradeStatus';
 import type { WorstMeasure } from './checkTools';
 import { defineCheck } from './defineCheck';
 

@@ -4,17 +4,12 @@
  */
 
 import { sumOf } from '../../../base/collections';
-import type { UnavailableApi } from '../../../kubernetes/objectParts';
-import {
-  type CheckStatus,
-  type Evaluation,
-  grade,
-  type HealthThresholds,
-  isProblem,
-  type Limit,
-  spaceUses,
-} from '../../checkResult';
+import type { UnavailableApi } from '../../../kubernetes/apiServices';
+import type { CheckStatus, Evaluation, Limit } from '../../checkResult';
+import { grade, isProblem } from '../../gradeStatus';
 import type { BlockedObjects, Fact, HealthFacts, KubernetesFacts, ObjectProblems } from '../../healthFacts';
+import { spaceUses } from '../../spaceUses';
+import type { HealthThresholds } from '../../thresholds';
 import type { WebhookFacts } from '../kubernetes/deadWebhooks';
 import { allowanceOf, findingOf, reported } from './checkTools';
 import { type CheckRule, defineCheck } from './defineCheck';

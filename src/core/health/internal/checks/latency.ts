@@ -1,7 +1,8 @@
-import { type CheckResult, type Evaluation, mapFact } from '../../checkResult';
-import { type ClusterFacts, type Fact, known, type MemberFacts, notAsked } from '../../healthFacts';
-import { isLeaderSlow } from '../../judgeMembers';
-import { countOf, difference, type Histogram, type MemberMetrics, quantile } from '../../memberMetrics';
+import type { CheckResult, Evaluation } from '../../checkResult';
+import { type ClusterFacts, type Fact, known, type MemberFacts, mapFact, notAsked } from '../../healthFacts';
+import { countOf, difference, type Histogram, quantile } from '../../histogram';
+import type { MemberMetrics } from '../../memberMetrics';
+import { isLeaderSlow } from '../../slowLeader';
 import { findingOf, hex, type MemberNumber, missingMetric, type WorstMeasure, worstOfMembers } from './checkTools';
 import { type CheckRule, defineCheck } from './defineCheck';
 

@@ -1,6 +1,7 @@
 /** Checks for what clients create and do not release. They are omitted unless they find something. */
 
-import { type Evaluation, isProblem } from '../../checkResult';
+import type { Evaluation } from '../../checkResult';
+import { isProblem } from '../../gradeStatus';
 import { known } from '../../healthFacts';
 import { type WorstMeasure, worstOfMembers } from './checkTools';
 import { defineCheck } from './defineCheck';

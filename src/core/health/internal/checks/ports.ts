@@ -1,6 +1,7 @@
 /** Checks of what the peers of a member and other clients depend on. They are omitted if nothing answers from here. */
 
-import { type CheckStatus, type Evaluation, grade, gravestStatus } from '../../checkResult';
+import type { CheckStatus, Evaluation } from '../../checkResult';
+import { grade, gravestStatus } from '../../gradeStatus';
 import type { GatewayState } from '../../healthFacts';
 import { findingOf } from './checkTools';
 import { defineCheck } from './defineCheck';

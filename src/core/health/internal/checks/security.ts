@@ -1,8 +1,9 @@
 /** Checks of authentication, encryption in transit, and certificate expiry. */
 
-import { parseRoute } from '../../../base/locations';
-import { isLoopbackUrl, isUnencrypted } from '../../../base/thisMachine';
-import { type Evaluation, grade } from '../../checkResult';
+import { isLoopbackUrl, isUnencrypted } from '../../../base/localAddresses';
+import { parseRoute } from '../../../base/routeName';
+import type { Evaluation } from '../../checkResult';
+import { grade } from '../../gradeStatus';
 import { type ClockOffset, known, type MemberFacts, notAsked } from '../../healthFacts';
 import { findingOf, reported, type WorstMeasure, worstOfMembers } from './checkTools';
 import { defineCheck } from './defineCheck';

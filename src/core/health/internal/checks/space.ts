@@ -1,8 +1,10 @@
 /** Checks how full the database is, and whether it is compacted and defragmented. */
 
-import { type CheckStatus, type Evaluation, grade, type Limit, mapFact, type SpaceCauses } from '../../checkResult';
-import { type ClusterFacts, type CompactionFacts, type HealthFacts, known } from '../../healthFacts';
-import { spaceOf } from '../../memberState';
+import type { CheckStatus, Evaluation, Limit } from '../../checkResult';
+import { grade } from '../../gradeStatus';
+import { type ClusterFacts, type CompactionFacts, type HealthFacts, known, mapFact } from '../../healthFacts';
+import { spaceOf } from '../../memberSpace';
+import type { SpaceCauses } from '../../spaceUses';
 import {
   allowanceOf,
   type MemberNumber,

@@ -12,7 +12,7 @@ import {
   oldestTolerated,
   parseRelease,
   type Release,
-} from '../../checkFindings';
+} from '../../advisories';
 import type { CheckResult, CheckStatus, Evaluation, MemberFinding } from '../../checkResult';
 import type { HealthFacts, MemberFacts } from '../../healthFacts';
 import { findingOfStatus, firstProblem, gradeAgreement, worstStatus } from './checkTools';

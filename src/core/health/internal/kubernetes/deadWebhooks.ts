@@ -1,11 +1,11 @@
 /** Finds webhooks that the API server must call, but whose Services lead nowhere. */
 
 import { bytesFromText } from '../../../base/bytes';
-import { yieldIfDue } from '../../../base/concurrency';
+import { yieldIfDue } from '../../../base/eventLoop';
 import type { CallOptions } from '../../../base/keyValue';
-import { readKey } from '../../../keyspace/keyReads';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { walkValues } from '../../../keyspace/walkKeys';
+import { readKey } from '../../../keyspace/readKey';
+import { walkValues } from '../../../keyspace/walkValues';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { type JsonValue, listAt, objectAt, objectsAt, textAt } from '../../../kubernetes/json';
 

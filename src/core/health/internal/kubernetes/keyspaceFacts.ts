@@ -4,15 +4,17 @@
  */
 
 import { bytesFromText, emptyBytes, equalBytes } from '../../../base/bytes';
-import { prefixRange, type RangeRequest } from '../../../base/keyValue';
+import { prefixRange } from '../../../base/keyRange';
+import type { RangeRequest } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { listLevel } from '../../../keyspace/listLevel';
+import { unavailableApis } from '../../../kubernetes/apiServices';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { timeAt } from '../../../kubernetes/json';
-import { largestField, unavailableApis } from '../../../kubernetes/objectParts';
+import { largestField } from '../../../kubernetes/largestField';
 import { registryPrefixes } from '../../../kubernetes/registryPath';
-import { nearRequestLimit } from '../../checkResult';
+import type { Deadline } from '../../deadline';
 import {
   type Fact,
   type HealthFacts,
@@ -22,8 +24,9 @@ import {
   settleAsFact,
   type ValueSizeFacts,
 } from '../../healthFacts';
-import { kubernetesFacts, membersWithoutNode } from '../../kubernetesFacts';
-import type { Deadline } from '../../memberState';
+import { kubernetesFacts } from '../../kubernetesFacts';
+import { membersWithoutNode } from '../../membersWithoutNode';
+import { nearRequestLimit } from '../../thresholds';
 import { deadWebhooks } from './deadWebhooks';
 import { estimateBytes } from './estimateBytes';
 import { Sampling, type SamplingOptions } from './sampling';

@@ -1,12 +1,6 @@
-import { type KeyRange, nextKey, prefixRange } from '../../../base/keyValue';
-import {
-  type CountedSpan,
-  cutAfterFirst,
-  cutSpan,
-  fanBoundaries,
-  type KeyspaceReader,
-  type Span,
-} from '../../../keyspace/keyspaceReader';
+import { type KeyRange, nextKey, prefixRange } from '../../../base/keyRange';
+import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
+import { type CountedSpan, cutAfterFirst, cutSpan, fanBoundaries, type Span } from '../../../keyspace/spans';
 
 /** How often the largest part is split further. Each time takes two sequential reads. */
 const maxRefinements = 2;

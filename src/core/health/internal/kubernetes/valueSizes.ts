@@ -4,7 +4,7 @@ import { bytesFromText, emptyBytes } from '../../../base/bytes';
 import { hasCode } from '../../../base/errors';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
-import { type WalkValuesOptions, walkValues } from '../../../keyspace/walkKeys';
+import { type WalkValuesOptions, walkValues } from '../../../keyspace/walkValues';
 import type { KubernetesFacts, LargeObject, ValueSizeFacts } from '../../healthFacts';
 import { resourceOf } from '../../kubernetesFacts';
 import type { SamplingOptions } from './sampling';

@@ -1,7 +1,12 @@
 import { performance } from 'node:perf_hooks';
 import { bytesFromText } from '../../../base/bytes';
 import { hasCode } from '../../../base/errors';
-import { type CertificateDetails, type HttpAnswer, type MemberStatus, waitedSince } from '../../../etcd/clusterTypes';
+import { sleep } from '../../../base/timers';
+import type { CertificateDetails } from '../../../etcd/certificates';
+import type { HttpAnswer, MemberStatus } from '../../../etcd/memberStatus';
+import { waitedSince } from '../../../etcd/roundTrips';
+import type { DeadlineOptions } from '../../deadline';
+import { fetchMetrics } from '../../fetchMetrics';
 import {
   type ClockOffset,
   type Fact,
@@ -11,8 +16,7 @@ import {
   type Problem,
   settleAsFact,
 } from '../../healthFacts';
-import { type DeadlineOptions, sleep } from '../../memberState';
-import { fetchMetrics, readMemberMetrics } from '../../readMetrics';
+import { readMemberMetrics } from '../../readMemberMetrics';
 
 export interface MeasureOptions extends DeadlineOptions {
   readonly id: bigint;

@@ -1,17 +1,14 @@
 import { getOrCreate } from '../../../base/collections';
-import type { MemberCallOptions } from '../../../base/concurrency';
-import {
-  type ClusterMember,
-  type Intermediary,
-  isDefragmenting,
-  isListOfProxies,
-  type MemberStatus,
-  type Members,
-} from '../../../etcd/clusterTypes';
+import { firstThat } from '../../../base/concurrency';
+import type { MemberCallOptions } from '../../../base/timers';
+import { sleep } from '../../../base/timers';
+import { type Intermediary, isListOfProxies } from '../../../etcd/intermediary';
+import { isDefragmenting } from '../../../etcd/isDefragmenting';
 import type { MemberReader } from '../../../etcd/memberAccess';
+import type { ClusterMember, MemberStatus, Members } from '../../../etcd/memberStatus';
+import type { Deadline } from '../../deadline';
+import { metricsOwnerAt } from '../../fetchMetrics';
 import { type EndpointFacts, type Fact, notAsked, type Problem, settleAsFact } from '../../healthFacts';
-import { type Deadline, firstThat, sleep } from '../../memberState';
-import { metricsOwnerAt } from '../../readMetrics';
 
 /**
  * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and

@@ -2,9 +2,9 @@
  * Members that all advertise the same loopback address, as those of k0s do. Each can be reached only from its own node.
  */
 
-import { parseRoute } from '../../../base/locations';
+import { parseRoute } from '../../../base/routeName';
 import type { EndpointFacts, MemberFacts } from '../../healthFacts';
-import { needsOwnHost } from '../../memberState';
+import { needsOwnHost } from '../../quorum';
 
 /**
  * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable

@@ -1,6 +1,6 @@
-import type { HttpAnswer } from '../../../etcd/clusterTypes';
+import type { HttpAnswer } from '../../../etcd/memberStatus';
+import type { DeadlineOptions } from '../../deadline';
 import { type Fact, known, type MemberFacts, notAsked, type ProbeFacts, settleAsFact } from '../../healthFacts';
-import type { DeadlineOptions } from '../../memberState';
 import { clockOffset, narrowedOffset } from './measureMember';
 
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */

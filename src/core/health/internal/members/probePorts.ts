@@ -1,9 +1,9 @@
 /** Examines what the peers of a member and other clients depend on, but this connection does not use. */
 
-import type { HttpAnswer } from '../../../etcd/clusterTypes';
+import type { HttpAnswer } from '../../../etcd/memberStatus';
 import { listAt, tryParseJson } from '../../../kubernetes/json';
+import type { DeadlineOptions } from '../../deadline';
 import { type GatewayState, type MemberFacts, settleAsFact } from '../../healthFacts';
-import type { DeadlineOptions } from '../../memberState';
 
 /** A firewall usually drops connections to a peer port, which must not delay the whole check. */
 const maxMilliseconds = 1500;

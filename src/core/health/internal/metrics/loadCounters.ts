@@ -1,4 +1,4 @@
-import { prometheusSamples, type Sample } from '../../memberMetrics';
+import { prometheusSamples, type Sample } from '../../prometheusText';
 
 /** What a member has counted for a gRPC method, such as `Range`. */
 export interface MethodCounters {

@@ -1,9 +1,10 @@
 /** Finds what a deleted claim or Pod waits for. Its own object does not say so. */
 
 import { bytesFromText, equalBytes } from '../../../base/bytes';
-import { type CallOptions, prefixRange } from '../../../base/keyValue';
-import { readKey } from '../../../keyspace/keyReads';
+import { prefixRange } from '../../../base/keyRange';
+import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
+import { readKey } from '../../../keyspace/readKey';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { listAt, textAt } from '../../../kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../../kubernetes/registryPath';

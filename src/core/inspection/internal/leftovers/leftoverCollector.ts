@@ -1,8 +1,8 @@
 import { emptyBytes, latin1FromBytes, textFromBytes } from '../../../base/bytes';
 import { BoundedMap, getOrCreate } from '../../../base/collections';
-import { yieldIfDue } from '../../../base/concurrency';
-import type { ProviderCheck } from '../../../encryption/atRestCiphers';
-import type { Summary } from '../../../keyspace/keyCache';
+import { yieldIfDue } from '../../../base/eventLoop';
+import type { ProviderCheck } from '../../../encryption/keyCandidates';
+import type { Summary } from '../../../keyspace/cachedPage';
 import { timeAt } from '../../../kubernetes/json';
 import { isBuiltIn } from '../../../kubernetes/manifests';
 import { groupOf } from '../../../kubernetes/objectKinds';

@@ -2,11 +2,14 @@
 
 import { hexDigit } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
-import { nearRequestLimit } from '../../../health/checkResult';
-import type { Summary } from '../../../keyspace/keyCache';
+import { nearRequestLimit } from '../../../health/thresholds';
+import type { Summary } from '../../../keyspace/cachedPage';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
+import { isForeign } from '../../../kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
-import { decodePartly, isForeign } from '../../../kubernetes/decodeValue';
+import { decodePartly } from '../../../kubernetes/decodeValue';
+import { FieldSelection, selectFields } from '../../../kubernetes/fieldSelection';
+import { isUndecodable } from '../../../kubernetes/fieldTypes';
 import {
   childOf,
   isJsonObject,
@@ -19,9 +22,9 @@ import {
   textAt,
   timeAt,
 } from '../../../kubernetes/json';
-import { addressesOfService, isUndecodable, largestField } from '../../../kubernetes/objectParts';
-import { FieldSelection, selectFields } from '../../../kubernetes/schema';
-import type { ValueTask } from '../../valueTasks';
+import { largestField } from '../../../kubernetes/largestField';
+import { addressesOfService } from '../../../kubernetes/serviceAddresses';
+import type { ValueTask } from '../../valueTask';
 
 const maxTexts = 10;
 const maxVersions = 100;

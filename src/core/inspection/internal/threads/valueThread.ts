@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { EtcdscopeError, withoutMessage } from '../../../base/errors';
 import { endThreadSoon } from '../../../base/processors';
-import { packValues, type TaskOrder, type TaskValue, type ThreadSetup } from '../../valueTasks';
+import type { TaskOrder, TaskValue } from '../../valueTask';
+import { packValues, type ThreadSetup } from './packedValues';
 
 /** The maximum `packedSize` of the values of one batch, in bytes. */
 export const maxBatchBytes = 256 * 1024;

@@ -1,8 +1,10 @@
 /** The entry point of a `ValueThread`. It is bundled to dist/valuesThread.mjs. */
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { cellsTask, type PackedBatch, type ThreadSetup, unpackValues, type ValueTask } from '../../valueTasks';
+import { cellsTask } from '../../objectCells';
+import type { ValueTask } from '../../valueTask';
 import { leftoversTask } from '../leftovers/objectFacts';
+import { type PackedBatch, type ThreadSetup, unpackValues } from './packedValues';
 
 const tasks: readonly ValueTask<unknown, unknown>[] = [leftoversTask, cellsTask];
 

@@ -1,5 +1,5 @@
 import { decodeValue } from '../../../kubernetes/decodeValue';
-import { hasEnvelope, readEnvelope } from '../../../kubernetes/wireFormat';
+import { hasEnvelope, readEnvelope } from '../../../kubernetes/objectEnvelope';
 
 /** What a stored object says about itself. */
 export interface StoredType {

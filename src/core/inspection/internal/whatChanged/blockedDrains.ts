@@ -4,7 +4,7 @@
  */
 
 import { isBeingDeleted, type JsonObject, numberAt, objectAt, textAt } from '../../../kubernetes/json';
-import { matchesSelector } from '../../../kubernetes/objectKinds';
+import { matchesSelector } from '../../../kubernetes/labelSelectors';
 import type { ObjectReader } from '../../objectReader';
 import { type Change, inOrder } from './change';
 import { findRoot, idOf, keyOf, nameObject, ownerOf, placeOf, type TimelineFacts } from './timelineFacts';

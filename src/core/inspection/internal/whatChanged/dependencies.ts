@@ -2,7 +2,7 @@
 
 import { mapAtOnce } from '../../../base/concurrency';
 import { fieldAt, type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../../kubernetes/json';
-import { matchesSelector } from '../../../kubernetes/objectKinds';
+import { matchesSelector } from '../../../kubernetes/labelSelectors';
 import { isExpected, type Reference, referencesOf } from '../../../kubernetes/references';
 import { shownMessage } from '../../../kubernetes/shownValue';
 import type { TimelineObject } from '../../changeTimeline';

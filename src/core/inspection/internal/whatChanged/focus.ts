@@ -3,7 +3,7 @@
 import { equalBytes } from '../../../base/bytes';
 import { presentItems } from '../../../base/collections';
 import { type JsonObject, type JsonValue, objectsAt, textAt } from '../../../kubernetes/json';
-import { matchesSelector } from '../../../kubernetes/objectKinds';
+import { matchesSelector } from '../../../kubernetes/labelSelectors';
 import type { ObjectReader } from '../../objectReader';
 import { ObjectGraph, type Route } from './causes/objectGraph';
 import type { Change } from './change';

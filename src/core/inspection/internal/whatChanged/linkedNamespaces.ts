@@ -1,14 +1,15 @@
 /** Finds the namespaces into which the edges of `causes/edgeTypes.ts` can lead from some problems. */
 
 import { bytesFromText } from '../../../base/bytes';
-import { walkValues } from '../../../keyspace/walkKeys';
+import { walkValues } from '../../../keyspace/walkValues';
 import { isKnownKind } from '../../../kubernetes/objectKinds';
+import { systemWriter } from '../../alarmingChanges';
 import type { EdgeType } from '../../changeTimeline';
-import { personalWriter, systemWriter } from '../../concern';
 import { selectRows } from './causes/causeTable';
 import { resemblesProgram, runsNetwork } from './causes/edgeTypes';
 import type { Suspect } from './causes/findSuspects';
 import type { Change } from './change';
+import { personalWriter } from './changeRisk';
 import type { Dependent } from './dependencies';
 import { type Place, placeOf, type TimelineFacts } from './timelineFacts';
 

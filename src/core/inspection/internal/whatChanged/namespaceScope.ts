@@ -1,9 +1,11 @@
 /** The part of a cluster that a question about one object reads: some namespaces, and all that is cluster-wide. */
 
 import { bytesFromText, compareBytes, textFromBytes } from '../../../base/bytes';
-import { type CallOptions, prefixRange } from '../../../base/keyValue';
-import type { KeyspaceReader, Span } from '../../../keyspace/keyspaceReader';
-import { clippedTo, readTogether, unitedSpans } from '../../../keyspace/readableKeyspace';
+import { prefixRange } from '../../../base/keyRange';
+import type { CallOptions } from '../../../base/keyValue';
+import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
+import { clippedTo, readTogether, unitedSpans } from '../../../keyspace/limitedReader';
+import type { Span } from '../../../keyspace/spans';
 import { describeRegistryKey, knownResources } from '../../../kubernetes/registryPath';
 
 /** The objects of further definitions are read in all namespaces. */

@@ -9,12 +9,13 @@
 import { presentItems } from '../../../base/collections';
 import type { Write } from '../../../keyspace/writeHistory';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
-import { writeOrigin } from '../../../kubernetes/describeChange';
 import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt } from '../../../kubernetes/json';
 import { type ObjectClass, resourceNameOf } from '../../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../../kubernetes/shownValue';
-import { containerKinds, isOnlyMetadata, personalWriter, systemWriter } from '../../concern';
+import { writeOrigin } from '../../../kubernetes/writeOrigin';
+import { containerKinds, systemWriter } from '../../alarmingChanges';
 import { type Change, maxTemporary, periodicTimes, spanning } from './change';
+import { isOnlyMetadata, personalWriter } from './changeRisk';
 import { areWithin } from './moment';
 import { classifyScaling, readTraits } from './objectTraits';
 import { observe, observeContest } from './symptoms';

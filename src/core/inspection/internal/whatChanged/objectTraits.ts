@@ -11,7 +11,7 @@ import {
   textAt,
 } from '../../../kubernetes/json';
 import { isKnownKind } from '../../../kubernetes/objectKinds';
-import { quantityNumber } from '../../../kubernetes/schema';
+import { quantityNumber } from '../../../kubernetes/quantity';
 import type { TimelineObject } from '../../changeTimeline';
 import { jsonOf, podLabelsOf, serviceSelectors } from './writtenObject';
 

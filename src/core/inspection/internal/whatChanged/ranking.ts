@@ -4,9 +4,9 @@
  */
 
 import { groupBy } from '../../../base/collections';
-import { yieldIfDue } from '../../../base/concurrency';
+import { yieldIfDue } from '../../../base/eventLoop';
+import { isAlarming, systemWriter } from '../../alarmingChanges';
 import type { Role, Symptom } from '../../changeTimeline';
-import { isAlarming, rateConcerns, rateRisk, systemWriter, workloadKinds } from '../../concern';
 import { assignRoles, isCauseRole, type Relation } from './causes/assignRoles';
 import { isScaledUp } from './causes/changeConditions';
 import {
@@ -19,6 +19,7 @@ import {
 } from './causes/findSuspects';
 import { ObjectGraph } from './causes/objectGraph';
 import { type Change, inOrder, undoes } from './change';
+import { rateConcerns, rateRisk, workloadKinds } from './changeRisk';
 import type { Dependent } from './dependencies';
 import type { FollowedProblem } from './linkedNamespaces';
 import { canPrecede, hasPause, isLongBefore } from './moment';

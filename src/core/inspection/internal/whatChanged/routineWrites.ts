@@ -6,7 +6,7 @@
 import { equalBytes, indexOfBytes } from '../../../base/bytes';
 import type { Write } from '../../../keyspace/writeHistory';
 import { childOf, textAt, timeAt } from '../../../kubernetes/json';
-import { systemWriter } from '../../concern';
+import { systemWriter } from '../../alarmingChanges';
 import type { Change } from './change';
 import { canPrecede } from './moment';
 import { readTraits } from './objectTraits';

@@ -2,10 +2,11 @@
  * Finds problems: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait.
  */
 
-import { yieldIfDue } from '../../../base/concurrency';
+import { yieldIfDue } from '../../../base/eventLoop';
 import type { Write } from '../../../keyspace/writeHistory';
 import { type JsonObject, listAt, textAt, timeAt } from '../../../kubernetes/json';
-import { personalWriter, systemWriter } from '../../concern';
+import { systemWriter } from '../../alarmingChanges';
+import { personalWriter } from './changeRisk';
 import { areWithin, canPrecede, estimateDelay, hasPause, isLongBefore, type Moment } from './moment';
 import {
   hasEndpoints,

@@ -6,18 +6,15 @@
 import { LRUCache } from 'lru-cache';
 import { bytesFromText } from '../../../base/bytes';
 import type { Write, WriteHistory } from '../../../keyspace/writeHistory';
-import {
-  describeChange,
-  maxCreationDelay,
-  type ValueChange,
-  type WriteOrigin,
-} from '../../../kubernetes/describeChange';
-import { type FieldChange, isCompanion, isRestart } from '../../../kubernetes/fieldChanges';
+import { describeChange, type ValueChange } from '../../../kubernetes/describeChange';
+import type { FieldChange } from '../../../kubernetes/fieldChange';
+import { isCompanion, isRestart } from '../../../kubernetes/fieldChanges';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../../kubernetes/json';
 import { distinctKind, kindOfKey, placesOf } from '../../../kubernetes/objectKinds';
+import { type KindReading, parseObjectQuery } from '../../../kubernetes/objectQuery';
 import { describeGroupedKey, objectOfKey } from '../../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../../kubernetes/registryPath';
-import { type KindReading, parseObjectQuery } from '../../../kubernetes/valueQuery';
+import { maxCreationDelay, type WriteOrigin } from '../../../kubernetes/writeOrigin';
 import type {
   CauseAction,
   RoutineKind,
@@ -26,8 +23,8 @@ import type {
   TimelineObject,
   TimelineOptions,
 } from '../../changeTimeline';
-import { rateConcerns } from '../../concern';
 import { Change, periodicTimes } from './change';
+import { rateConcerns } from './changeRisk';
 import { hasPause, type Moment } from './moment';
 import type { Traits } from './objectTraits';
 import { TimelineClock } from './timelineClock';

@@ -3,9 +3,9 @@
 import { bytesFromText, equalBytes } from '../../../base/bytes';
 import { textAt, timeAt } from '../../../kubernetes/json';
 import type { CauseAction } from '../../changeTimeline';
-import { isOnlyMetadata } from '../../concern';
 import type { ObjectReader } from '../../objectReader';
 import type { Change } from './change';
+import { isOnlyMetadata } from './changeRisk';
 import { canPrecede } from './moment';
 import { type ObjectProblem, placeOf, type Sample, type TimelineFacts } from './timelineFacts';
 

@@ -3,8 +3,9 @@
  */
 
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
-import { managedFieldsBytes } from '../../../kubernetes/decodeMessage';
 import { decodePartly } from '../../../kubernetes/decodeValue';
+import { ProblemError } from '../../../kubernetes/decodingProblem';
+import { FieldSelection, selectFields } from '../../../kubernetes/fieldSelection';
 import {
   equalJson,
   fieldAt,
@@ -12,12 +13,13 @@ import {
   type JsonValue,
   listAt,
   objectAt,
-  ProblemError,
   textAt,
 } from '../../../kubernetes/json';
-import { type Check, FieldSelection, selectFields } from '../../../kubernetes/schema';
+import { managedFieldsBytes } from '../../../kubernetes/managedFieldsBytes';
+import { hasEnvelope, readerOfMessage } from '../../../kubernetes/objectEnvelope';
+import type { Check } from '../../../kubernetes/schema';
 import { wholeObject } from '../../../kubernetes/shownValue';
-import { hasEnvelope, readerOfMessage, type WireReader, wireType } from '../../../kubernetes/wireFormat';
+import { type WireReader, wireType } from '../../../kubernetes/wireReader';
 
 const fieldsWithoutContent: ReadonlySet<string> = new Set(['metadata', 'status', 'apiVersion']);
 

@@ -2,7 +2,8 @@ import { compareBytes, equalBytes } from '../../../base/bytes';
 import { firstNotBefore } from '../../../base/collections';
 import { throwUnless } from '../../../base/errors';
 import type { KeyValue } from '../../../base/keyValue';
-import { type CachedKey, CachedPage, type DatedPage, type Summarizer } from '../../keyCache';
+import { type CachedKey, CachedPage } from '../../cachedPage';
+import type { DatedPage, Summarizer } from '../../keyCache';
 import type { KeyspaceReader } from '../../keyspaceReader';
 import { checkOrder, checkSameCount } from '../countedRead';
 

@@ -1,15 +1,10 @@
 import { equalBytes } from '../../../base/bytes';
 import { type ErrorFacts, EtcdscopeError, hasCode, throwIfAborted, throwIfUnexpected } from '../../../base/errors';
-import {
-  type CallOptions,
-  type KeyValue,
-  prefixRange,
-  type RangeRequest,
-  type RangeResult,
-} from '../../../base/keyValue';
-import { PageSize } from '../../keyReads';
+import { prefixRange } from '../../../base/keyRange';
+import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspaceReader';
-import { walkValues } from '../../walkKeys';
+import { PageSize } from '../../pageSize';
+import { walkValues } from '../../walkValues';
 
 /** One of the two sides. Its errors name the side in fact `side`. */
 export class ComparedSide implements KeyspaceReader {

@@ -10,7 +10,8 @@
 
 import { type Token, Tokenizer, Type } from 'cborg';
 import { textFromBytes } from '../../../base/bytes';
-import { type JsonObject, type JsonValue, maxNesting, ProblemError, setProperty } from '../../json';
+import { maxNesting, ProblemError } from '../../decodingProblem';
+import { type JsonObject, type JsonValue, setProperty } from '../../json';
 
 /** The range of an item, as offsets in the whole value. */
 export interface CborSpan {

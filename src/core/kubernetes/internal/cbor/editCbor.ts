@@ -1,8 +1,9 @@
 import { encode, rfc8949EncodeOptions, Token, Type } from 'cborg';
 import { bytesFromText, compareBytes, concatBytes, joinBytes } from '../../../base/bytes';
-import type { ProblemList, TextNode } from '../../editError';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../../json';
+import type { TextNode } from '../../textNode';
 import { matchElements } from '../encode/matchElements';
+import type { ProblemList } from '../encode/problemList';
 import { CborReader, type CborSpan, selfDescribedCbor } from './cborReader';
 
 /**

@@ -5,8 +5,8 @@
  * pkg/registry.
  */
 
-import type { ObjectPlace } from '../../editError';
 import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../../json';
+import type { ObjectPlace } from '../../objectKinds';
 import type { MessageType } from '../../schema';
 import { withDefaults } from './apiDefaults';
 

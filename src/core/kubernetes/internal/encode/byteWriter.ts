@@ -1,4 +1,4 @@
-import { WireReader, wireType } from '../../wireFormat';
+import { WireReader, wireType } from '../../wireReader';
 
 const firstSize = 1024;
 

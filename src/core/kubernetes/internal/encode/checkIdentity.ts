@@ -1,15 +1,9 @@
 /** Checks the identity of an object: apiVersion and kind are required, and name and namespace must match its key. */
 
-import {
-  entryOf,
-  isNull,
-  type MapNode,
-  type ObjectPlace,
-  type ProblemList,
-  type TextEntry,
-  type TextRange,
-} from '../../editError';
 import type { JsonObject } from '../../json';
+import type { ObjectPlace } from '../../objectKinds';
+import { entryOf, isNull, type MapNode, type TextEntry, type TextRange } from '../../textNode';
+import type { ProblemList } from './problemList';
 
 export interface TypeMeta {
   readonly apiVersion: string;

@@ -1,19 +1,22 @@
 import { bytesFromText } from '../../../base/bytes';
 import { presentItems } from '../../../base/collections';
 import type { DecodedValue, ValueFormat } from '../../decodedValue';
-import { entryOf, type MapNode, ProblemList, placeOfKey, type TextNode, valueOfNode } from '../../editError';
-import { corruptions, equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt, textAt } from '../../json';
-import { groupOf, withoutMetadataField } from '../../objectKinds';
+import { corruptions } from '../../decodingProblem';
+import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt, textAt } from '../../json';
+import { withoutMetadataField } from '../../objectCopies';
+import { groupOf, placeOfKey } from '../../objectKinds';
 import { describeStoredKey } from '../../registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../registryPath';
 import { renderJson, renderYaml } from '../../renderValue';
 import { findKind } from '../../schema';
+import { entryOf, type MapNode, type TextNode, valueOfNode } from '../../textNode';
 import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import { checkIdentity, checkPlace, readTypeMeta, textOfEntry } from './checkIdentity';
 import { encodeMessage } from './encodeMessage';
 import { writeCompactJson } from './jsonText';
 import { mergeMessage } from './mergeMessage';
+import { ProblemList } from './problemList';
 import { readObject } from './readObject';
 import { type EditLanguage, readText } from './readYamlText';
 import {

@@ -4,9 +4,9 @@
  */
 
 import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../json';
-import { parseDuration } from '../../notation';
+import { parseDuration } from '../../parseDuration';
 import type { FieldType, MessageType } from '../../schema';
-import { wireType } from '../../wireFormat';
+import { wireType } from '../../wireReader';
 import { ByteWriter } from './byteWriter';
 import { writeCompactJson } from './jsonText';
 import { parseInstant } from './readTime';

@@ -1,9 +1,11 @@
 import { type Node, parseTree } from 'jsonc-parser';
-import { type ProblemList, type TextEntry, type TextNode, valueOfNode } from '../../editError';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue, problemOf } from '../../json';
+import { problemOf } from '../../decodingProblem';
+import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../../json';
+import { type TextEntry, type TextNode, valueOfNode } from '../../textNode';
 import { parseJson } from '../parseJson';
 import { matchElements } from './matchElements';
 import { exact } from './plainScalar';
+import type { ProblemList } from './problemList';
 
 /**
  * Parses strict JSON: no comments, no trailing commas, no single quotes.

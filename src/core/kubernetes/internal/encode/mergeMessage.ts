@@ -8,7 +8,7 @@ import { joinBytes } from '../../../base/bytes';
 import { getOrCreate } from '../../../base/collections';
 import { equalJson, type JsonObject, type JsonValue, listAt, objectAt } from '../../json';
 import type { FieldType, MessageType } from '../../schema';
-import { wireType } from '../../wireFormat';
+import { wireType } from '../../wireReader';
 import { ByteWriter, readSpans, type WireSpan } from './byteWriter';
 import {
   compareBytewise,

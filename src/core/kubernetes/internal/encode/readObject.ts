@@ -4,20 +4,15 @@
  */
 
 import { getOrCreate } from '../../../base/collections';
-import {
-  type EditProblemCode,
-  type ExpectedType,
-  isNull,
-  type MapNode,
-  nearestName,
-  type ProblemList,
-  type TextNode,
-  valueOfNode,
-} from '../../editError';
+import type { EditProblemCode, ExpectedType } from '../../editError';
 import { childOf, type JsonObject, type JsonValue, setProperty } from '../../json';
-import { canonicalQuantity, type FieldType, type MessageType } from '../../schema';
+import { nearestName } from '../../nearestName';
+import { canonicalQuantity } from '../../quantity';
+import type { FieldType, MessageType } from '../../schema';
+import { isNull, type MapNode, type TextNode, valueOfNode } from '../../textNode';
 import { emptyList, isZero, onlyField, printAbsent, zeroOf } from '../protobuf/goTime';
 import { exact } from './plainScalar';
+import type { ProblemList } from './problemList';
 import { canonicalDuration, canonicalMicroTime, canonicalTime } from './readTime';
 
 type MutableObject = Record<string, JsonValue>;

@@ -1,6 +1,6 @@
 /** Parses times and durations as users write them: RFC 3339 and Go's time.ParseDuration. */
 
-import { parseDuration } from '../../notation';
+import { parseDuration } from '../../parseDuration';
 import { formatDuration, formatMicroTime, formatTime } from '../protobuf/goTime';
 
 const rfc3339 = /^(\d{4})-(\d\d)-(\d\d)[Tt](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9})\d*)?(?:[Zz]|([+-])(\d\d):(\d\d))$/;

@@ -1,17 +1,12 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { getOrCreate } from '../../../base/collections';
-import { readYamlDocument } from '../../decodedValue';
-import {
-  isEditError,
-  ProblemList,
-  type ScalarNode,
-  type TextEntry,
-  type TextNode,
-  type TextRange,
-} from '../../editError';
-import { maxNesting, problemOf } from '../../json';
+import { maxNesting, problemOf } from '../../decodingProblem';
+import { isEditError } from '../../editError';
+import type { ScalarNode, TextEntry, TextNode, TextRange } from '../../textNode';
+import { readYamlDocument } from '../../yamlDocument';
 import { readJsonText } from './jsonText';
 import { readPlainScalar } from './plainScalar';
+import { ProblemList } from './problemList';
 
 /** Maximum number of nodes that all aliases of a text can expand to. Aliases of aliases multiply. */
 const maxAliased = 10_000;

@@ -1,13 +1,14 @@
 import { bytesFromText, concatBytes } from '../../../base/bytes';
-import type { MapNode, ProblemList, TextNode } from '../../editError';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../json';
-import { writeYaml } from '../../renderValue';
 import { type FieldType, findKind, findMessage, type MessageType } from '../../schema';
-import { wireType } from '../../wireFormat';
+import type { MapNode, TextNode } from '../../textNode';
+import { wireType } from '../../wireReader';
+import { writeYaml } from '../../writeYaml';
 import { sortedKeys, topLevelKeys } from '../render/fieldOrder';
 import { ByteWriter, readSpans } from './byteWriter';
 import type { TypeMeta } from './checkIdentity';
 import { editJsonText } from './jsonText';
+import type { ProblemList } from './problemList';
 import { readObject, typeMetaNames } from './readObject';
 
 const magic = bytesFromText('k8s\0');

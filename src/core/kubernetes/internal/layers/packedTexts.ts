@@ -1,8 +1,8 @@
 import { textFromBytes } from '../../../base/bytes';
 import { layersText } from '../../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../../json';
-import { writeYaml } from '../../renderValue';
 import { unpackValue } from '../../unpackValue';
+import { writeYaml } from '../../writeYaml';
 import { parseJson } from '../parseJson';
 
 /** A text that is packed in the data of a Secret. */

@@ -1,5 +1,5 @@
 import type { DecodedValue } from '../../decodedValue';
-import { mayBeEncodedText } from '../../notation';
+import { mayBeEncodedText } from '../../guessLanguage';
 import { renderYaml } from '../../renderValue';
 import { formatOneLineJson } from '../plainJson/formatJson';
 

@@ -2,7 +2,7 @@
 
 import { presentItems } from '../../../base/collections';
 import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../../json';
-import { fieldsThat, withField, without } from '../../objectKinds';
+import { fieldsThat, withField, without } from '../../objectCopies';
 import { yamlText } from '../render/yamlScalar';
 
 export interface CleanedObject {

@@ -5,7 +5,7 @@
  */
 
 import { type JsonObject, objectAt, objectsAt } from '../../json';
-import { withField, without } from '../../objectKinds';
+import { withField, without } from '../../objectCopies';
 
 /** Fields that v1beta1 has once for all versions, and v1 for each. */
 const fieldsOfVersions = ['additionalPrinterColumns', 'subresources', 'validation', 'selectableFields'];

@@ -13,7 +13,9 @@ import {
 } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence, hasCustomJsonRepresentation } from '@bufbuild/protobuf/wkt';
 import { presentItems } from '../../../base/collections';
-import { isNull, type MapNode, nearestName, type ProblemList, type TextNode } from '../../editError';
+import { nearestName } from '../../nearestName';
+import { isNull, type MapNode, type TextNode } from '../../textNode';
+import type { ProblemList } from '../encode/problemList';
 
 /** Maximum number of names of an enum in a problem. */
 const maxListed = 12;

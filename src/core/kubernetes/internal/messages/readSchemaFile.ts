@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { Root } from 'protobufjs';
 import { EtcdscopeError, hasCode } from '../../../base/errors';
-import { fileVersion, fullPath, readRegularFile, readTextFile, statRegularFile } from '../../../base/regularFile';
+import { fileVersion, fullPath, readRegularFile, statRegularFile } from '../../../base/regularFile';
+import { readTextFile } from '../../../base/textFile';
 import { registryOf, type SchemaFile } from '../../messageType';
 
 /** Maximum size in bytes of a file with all its imports. */

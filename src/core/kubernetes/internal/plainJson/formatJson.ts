@@ -4,7 +4,7 @@
 
 import { createScanner } from 'jsonc-parser';
 import type { DecodedValue } from '../../decodedValue';
-import { findOneLineJson } from '../../notation';
+import { findOneLineJson } from '../../plainJson';
 
 /** Deeply nested lists grow by hundreds of spaces for each character. Real documents stay well below these limits. */
 const maxGrowth = 16;

@@ -4,7 +4,7 @@
  */
 
 import { getOrCreate } from '../../../base/collections';
-import type { TextEntry, TextNode } from '../../editError';
+import type { TextEntry, TextNode } from '../../textNode';
 import { nodesOfJson } from '../encode/jsonText';
 
 export interface WrittenValue {

@@ -1,4 +1,5 @@
-import { type JsonValue, ProblemError } from '../../json';
+import { ProblemError } from '../../decodingProblem';
+import type { JsonValue } from '../../json';
 import type { FieldType, MessageType } from '../../schema';
 
 /** Seconds from 1970 to Go's zero time, the first instant of year 1. A zero time is printed as null. */

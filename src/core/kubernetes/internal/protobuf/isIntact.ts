@@ -4,10 +4,11 @@
  */
 
 import { latin1FromBytes } from '../../../base/bytes';
-import { maxMessages } from '../../decodeMessage';
-import { maxNesting } from '../../json';
-import { type Check, canonicalQuantity, type FieldType, type MessageType } from '../../schema';
-import { wireType } from '../../wireFormat';
+import { maxNesting } from '../../decodingProblem';
+import { canonicalQuantity } from '../../quantity';
+import type { Check, FieldType, MessageType } from '../../schema';
+import { wireType } from '../../wireReader';
+import { maxMessages } from './decodeMessage';
 
 /** Well below the limit of the decoder. */
 const maxDepth = maxNesting / 2;

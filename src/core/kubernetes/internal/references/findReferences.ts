@@ -1,16 +1,16 @@
 import { isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
-import { readYamlDocument } from '../../decodedValue';
-import { type FieldPath, type JsonValue, ProblemError, setProperty } from '../../json';
+import { ProblemError } from '../../decodingProblem';
+import { type FieldPath, type JsonValue, setProperty } from '../../json';
+import { isExpected, referencesOf } from '../../references';
 import {
   type FieldPlace,
-  isExpected,
   type LocatedObject,
   type LocatedReferences,
   maxLocated,
-  referencesOf,
   sayingFields,
-} from '../../references';
+} from '../../referencesInText';
 import type { EtcdPrefixes } from '../../registryPath';
+import { readYamlDocument } from '../../yamlDocument';
 import { readPlainScalar } from '../encode/plainScalar';
 
 /** Returns undefined if the text is not an object, or is too long. */

@@ -2,8 +2,8 @@ import { bytesFromText } from '../../../base/bytes';
 import { layersText } from '../../decodedValue';
 import type { JsonObject, JsonValue } from '../../json';
 import type { EtcdPrefixes } from '../../registryPath';
-import { writeYaml } from '../../renderValue';
 import { decodeContent } from '../../unpackValue';
+import { writeYaml } from '../../writeYaml';
 
 /**
  * Returns a YAML document with the text of a key and its decoded value, and without a line feed at its end. If the

@@ -1,21 +1,24 @@
 import { findNodeAtLocation, parseTree } from 'jsonc-parser';
 import { emptyBytes, textFromBytes } from '../../../base/bytes';
+import { corruptedAt } from '../../corruptedValue';
 import type { DecodedValue } from '../../decodedValue';
-import { corruptedAt, decodePartly } from '../../decodeValue';
+import { decodePartly } from '../../decodeValue';
+import { type FieldSelection, selectFields } from '../../fieldSelection';
 import { isJsonObject, withValueAt } from '../../json';
-import { findOneLineJson } from '../../notation';
-import type { FieldPlace } from '../../references';
-import { writeYaml } from '../../renderValue';
-import { type FieldSelection, selectFields } from '../../schema';
-import { containsSecretObject, isSecretKind, isSecretObject, secretDataOf } from '../../secretNames';
+import { hasEnvelope } from '../../objectEnvelope';
+import { findOneLineJson } from '../../plainJson';
+import type { FieldPlace } from '../../referencesInText';
+import { containsSecretObject, isSecretKind, isSecretObject, secretDataOf } from '../../secretObjects';
 import { shownPathText } from '../../shownValue';
-import { decodeContent, isTooLargeToUnpack, unescapedYaml } from '../../unpackValue';
-import { type FieldQuery, type FoundField, type FoundLine, fieldsThatMatch, type ValueQuery } from '../../valueQuery';
-import { hasEnvelope } from '../../wireFormat';
+import { unescapedYaml } from '../../unescapedYaml';
+import { decodeContent, isTooLargeToUnpack } from '../../unpackValue';
+import type { FieldQuery, FoundField, FoundLine, ValueQuery } from '../../valueQuery';
+import { writeYaml } from '../../writeYaml';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
 import { locateFields } from '../references/findReferences';
 import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
+import { fieldsThatMatch } from './matchFields';
 
 /** Characters of a field and its value. */
 const maxFieldText = 240;

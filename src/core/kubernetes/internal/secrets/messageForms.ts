@@ -3,14 +3,9 @@
  * the same forms are too often harmless, so `findCredentials` does not have them.
  */
 
-import {
-  containsSecretObject,
-  type FoundCredential,
-  findFormats,
-  findMatches,
-  isSecretName,
-  refersToSecret,
-} from '../../secretNames';
+import { type FoundCredential, findFormats, findMatches } from '../../credentials';
+import { isSecretName, refersToSecret } from '../../secretNames';
+import { containsSecretObject } from '../../secretObjects';
 
 /** The first group of each is the credential. */
 const enclosed: readonly RegExp[] = [

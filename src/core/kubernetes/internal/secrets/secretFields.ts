@@ -4,8 +4,9 @@
  */
 
 import { getOrCreate } from '../../../base/collections';
+import { credentialsIn } from '../../credentials';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../json';
-import { credentialsIn, isSecretName, refersToSecret } from '../../secretNames';
+import { isSecretName, refersToSecret } from '../../secretNames';
 
 /** Fields of Kubernetes whose names suggest a secret, but which only refer to one. */
 const references =

@@ -12,8 +12,8 @@ import {
   textAt,
   timeAt,
 } from '../../json';
+import type { Cell } from '../../tableCells';
 import {
-  type Cell,
   commonFields,
   findStatusCondition,
   isConditionTrue,

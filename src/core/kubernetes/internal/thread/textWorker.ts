@@ -5,11 +5,12 @@
 
 import { parentPort } from 'node:worker_threads';
 import type { EtcdscopeError } from '../../../base/errors';
-import { concealFromAgent, hasSecret } from '../../concealValue';
+import { hasSecret } from '../../concealValue';
 import type { DecodedValue } from '../../decodedValue';
 import { decodeValue } from '../../decodeValue';
 import { type EditProblem, isEditError } from '../../editError';
 import { findBrokenText } from '../../findBrokenText';
+import { concealFromAgent } from '../../fingerprints';
 import type { JsonObject } from '../../json';
 import { encodeMessageText, textOfMessage } from '../../messageDocument';
 import type { EtcdPrefixes } from '../../registryPath';

@@ -1,6 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt, setProperty } from '../../json';
-import { without } from '../../objectKinds';
-import { canonicalQuantity, type FieldType, type MessageType } from '../../schema';
+import { without } from '../../objectCopies';
+import { canonicalQuantity } from '../../quantity';
+import type { FieldType, MessageType } from '../../schema';
 import { withDefaults } from '../create/apiDefaults';
 import { fieldsByName } from '../encode/readObject';
 import { isZero } from '../protobuf/goTime';

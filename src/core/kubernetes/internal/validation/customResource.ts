@@ -14,7 +14,7 @@ import {
   objectsAt,
   setProperty,
 } from '../../json';
-import { type FormatName, formats } from '../../refusal';
+import { type FormatName, formats } from '../../stringFormats';
 import { type Field, newFindings } from './checkedField';
 import { goPattern } from './goPattern';
 import { identityOf, range, unique } from './rules';

@@ -4,8 +4,8 @@
  */
 
 import { equalJson, isJsonObject, type JsonValue, pathText } from '../../json';
-import { type FormatName, formats } from '../../refusal';
-import { quantityNumber } from '../../schema';
+import { quantityNumber } from '../../quantity';
+import { type FormatName, formats } from '../../stringFormats';
 import type { Field } from './checkedField';
 
 export interface Rule {

@@ -1,5 +1,5 @@
 import { equalJson, type JsonObject, pathText } from '../../json';
-import { without } from '../../objectKinds';
+import { without } from '../../objectCopies';
 import type { Refusal, Validation } from '../../refusal';
 import { findKind } from '../../schema';
 import { withTimeLimit } from '../search/textPattern';

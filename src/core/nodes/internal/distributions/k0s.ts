@@ -4,26 +4,18 @@
  * pkg/component/controller/etcd.go.
  */
 
-import { shellWord } from '../../../base/safeText';
-import {
-  apiServerClientIn,
-  check,
-  createWorkFolder,
-  type Distribution,
-  type Driver,
-  findWorkFolder,
-  patience,
-  prepareFirstNode,
-  type Rejoin,
-  type Restore,
-  type RestoreSteps,
-  requireTrusted,
-  snapshotFile,
-  waitUntil,
-} from '../../driver';
-import { hostOf, type NodeSetup, type NodeStep, stepsOn } from '../../nodeProfile';
+import { shellWord } from '../../../base/shellQuoting';
+import { createWorkFolder, findWorkFolder, snapshotFile } from '../../nodePaths';
+import type { NodeSetup } from '../../nodeSetup';
+import { type NodeStep, stepsOn } from '../../nodeStep';
+import type { Rejoin } from '../../planRejoin';
+import { prepareFirstNode, type Restore, type RestoreSteps } from '../../planRestore';
+import { check, patience, requireTrusted, waitUntil } from '../../scriptGuards';
+import { hostOf } from '../../urlParts';
 import { commonDriver, requireStopped, runAsRootOn } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
+import type { Driver } from '../drivers/driver';
+import { apiServerClientIn, type Distribution } from './distribution';
 
 const unit = 'k0scontroller';
 

@@ -1,29 +1,15 @@
 /** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
 
 import { presentItems } from '../../../base/collections';
-import { shellWord } from '../../../base/safeText';
-import {
-  type Commands,
-  check,
-  clientIn,
-  createWorkFolder,
-  type Distribution,
-  type Driver,
-  findWorkFolder,
-  isSimpleFlag,
-  kubeadmCertificateFolders,
-  kubeadmCertificates,
-  manifests,
-  patience,
-  pki,
-  rejoinWithEtcdctl,
-  requireTrusted,
-  restoreEachMember,
-  stoppedManifests,
-  usualDataDirectory,
-  waitUntil,
-} from '../../driver';
-import { blanks, hostOf, type NodeSetup, stepsOn } from '../../nodeProfile';
+import { shellWord } from '../../../base/shellQuoting';
+import { kubeadmCertificateFolders, kubeadmCertificates, manifests, pki, stoppedManifests } from '../../kubeadmLayout';
+import { createWorkFolder, findWorkFolder, usualDataDirectory } from '../../nodePaths';
+import { blanks, type NodeSetup } from '../../nodeSetup';
+import { stepsOn } from '../../nodeStep';
+import { rejoinWithEtcdctl } from '../../planRejoin';
+import { restoreEachMember } from '../../planRestore';
+import { check, isSimpleFlag, patience, requireTrusted, waitUntil } from '../../scriptGuards';
+import { hostOf } from '../../urlParts';
 import {
   checkDataOwner,
   checkRelease,
@@ -44,6 +30,8 @@ import {
   returnManifest,
   signalAll,
 } from '../drivers/controlPlaneSteps';
+import type { Commands, Driver } from '../drivers/driver';
+import { clientIn, type Distribution } from './distribution';
 
 const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${stoppedManifests}/etcd.yaml)`;
 

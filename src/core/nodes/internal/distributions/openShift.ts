@@ -3,20 +3,15 @@
  * releases 4.14 to 4.18.
  */
 
-import {
-  check,
-  createWorkFolder,
-  type Distribution,
-  type Driver,
-  patience,
-  prepareFirstNode,
-  rejoinWithEtcdctl,
-  usualDataDirectory,
-  waitUntil,
-} from '../../driver';
-import { stepsOn } from '../../nodeProfile';
+import { createWorkFolder, usualDataDirectory } from '../../nodePaths';
+import { stepsOn } from '../../nodeStep';
+import { rejoinWithEtcdctl } from '../../planRejoin';
+import { prepareFirstNode } from '../../planRestore';
+import { check, patience, waitUntil } from '../../scriptGuards';
 import { commonDriver, isStopped } from '../drivers/commonDriver';
 import { parkManifest } from '../drivers/controlPlaneSteps';
+import type { Driver } from '../drivers/driver';
+import type { Distribution } from './distribution';
 
 const scripts = '/usr/local/bin';
 

@@ -1,8 +1,10 @@
 /** etcd in Docker, from a Helm chart, or started in an unknown way. A person stops, configures and starts it. */
 
-import { type Distribution, rejoinWithEtcdctl, restoreEachMember } from '../../driver';
-import { blanks } from '../../nodeProfile';
+import { blanks } from '../../nodeSetup';
+import { rejoinWithEtcdctl } from '../../planRejoin';
+import { restoreEachMember } from '../../planRestore';
 import { commonDriver } from '../drivers/commonDriver';
+import type { Distribution } from './distribution';
 
 export const other: Distribution = {
   label: 'etcd',

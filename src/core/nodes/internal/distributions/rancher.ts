@@ -4,26 +4,18 @@
  * pkg/cli/server/server.go.
  */
 
-import { shellWord } from '../../../base/safeText';
-import {
-  check,
-  clientIn,
-  createWorkFolder,
-  type Distribution,
-  type Driver,
-  findServerFolder,
-  guardRejoin,
-  type Layout,
-  type Program,
-  prepareFirstNode,
-  type Rejoin,
-  type Restore,
-  type RestoreSteps,
-  snapshotFile,
-} from '../../driver';
-import { type NodeSetup, type NodeStep, stepsOn } from '../../nodeProfile';
+import { shellWord } from '../../../base/shellQuoting';
+import type { Layout } from '../../distributionLayout';
+import { createWorkFolder, findServerFolder, snapshotFile } from '../../nodePaths';
+import type { NodeSetup } from '../../nodeSetup';
+import { type NodeStep, stepsOn } from '../../nodeStep';
+import { guardRejoin, type Rejoin } from '../../planRejoin';
+import { prepareFirstNode, type Restore, type RestoreSteps } from '../../planRestore';
+import { check } from '../../scriptGuards';
 import { commonDriver, requireStopped } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
+import type { Driver } from '../drivers/driver';
+import { clientIn, type Distribution, type Program } from './distribution';
 
 /** The folders above the data directory. `db` also has the snapshots of the server. */
 const databaseFolder = `\${data%/etcd}`;

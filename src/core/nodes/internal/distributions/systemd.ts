@@ -4,19 +4,13 @@
  */
 
 import { presentItems } from '../../../base/collections';
-import { shellWord } from '../../../base/safeText';
-import {
-  type Commands,
-  check,
-  createWorkFolder,
-  type Distribution,
-  type Driver,
-  isSimpleFlag,
-  rejoinWithEtcdctl,
-  restoreEachMember,
-  usualDataDirectory,
-} from '../../driver';
-import { blanks, hostOf, type NodeSetup } from '../../nodeProfile';
+import { shellWord } from '../../../base/shellQuoting';
+import { createWorkFolder, usualDataDirectory } from '../../nodePaths';
+import { blanks, type NodeSetup } from '../../nodeSetup';
+import { rejoinWithEtcdctl } from '../../planRejoin';
+import { restoreEachMember } from '../../planRestore';
+import { check, isSimpleFlag } from '../../scriptGuards';
+import { hostOf } from '../../urlParts';
 import {
   checkDataOwner,
   checkRelease,
@@ -28,6 +22,8 @@ import {
   waitingSteps,
 } from '../drivers/commonDriver';
 import { checkKeyNames, controlPlaneSteps } from '../drivers/controlPlaneSteps';
+import type { Commands, Driver } from '../drivers/driver';
+import type { Distribution } from './distribution';
 
 const show = ({ unit }: NodeSetup, properties: string) => `systemctl show ${shellWord(unit)} -p ${properties} --value`;
 const dropIns = ({ unit }: NodeSetup) => shellWord(`/etc/systemd/system/${unit}.service.d`);

@@ -3,18 +3,16 @@
  * Recovery".
  */
 
-import { shellWord } from '../../../base/safeText';
-import {
-  check,
-  type Distribution,
-  type Driver,
-  patience,
-  type Rejoin,
-  usualDataDirectory,
-  waitUntil,
-} from '../../driver';
-import { blanks, hostOf, type NodeSetup, type NodeStep, stepsOn } from '../../nodeProfile';
+import { shellWord } from '../../../base/shellQuoting';
+import { usualDataDirectory } from '../../nodePaths';
+import { blanks, type NodeSetup } from '../../nodeSetup';
+import { type NodeStep, stepsOn } from '../../nodeStep';
+import type { Rejoin } from '../../planRejoin';
+import { check, patience, waitUntil } from '../../scriptGuards';
+import { hostOf } from '../../urlParts';
 import { commonDriver } from '../drivers/commonDriver';
+import type { Driver } from '../drivers/driver';
+import type { Distribution } from './distribution';
 
 const talosctl = ({ host }: NodeSetup) => `talosctl --nodes=${shellWord(host || blanks.host)}`;
 const talosctlAt = (endpoint: string) => `talosctl --nodes=${shellWord(hostOf(endpoint) || endpoint)}`;

@@ -4,19 +4,13 @@
  */
 
 import { presentItems } from '../../../base/collections';
-import { shellWord, singleQuoted } from '../../../base/safeText';
-import {
-  type Commands,
-  check,
-  checkFreeSpace,
-  createWorkFolder,
-  type Driver,
-  findWorkFolder,
-  patience,
-  snapshotFile,
-  waitUntil,
-} from '../../driver';
-import { hostOf, type ListedAs, type NodeSetup, type NodeStep, peerPortOf } from '../../nodeProfile';
+import { shellWord, singleQuoted } from '../../../base/shellQuoting';
+import { createWorkFolder, findWorkFolder, snapshotFile } from '../../nodePaths';
+import type { NodeSetup } from '../../nodeSetup';
+import type { ListedAs, NodeStep } from '../../nodeStep';
+import { check, checkFreeSpace, patience, waitUntil } from '../../scriptGuards';
+import { hostOf, peerPortOf } from '../../urlParts';
+import type { Commands, Driver } from './driver';
 import { launchCommand } from './launchCommand';
 
 /** The data directory itself stays: it can be a mount point, and a kubelet would create an empty one. */

@@ -1,19 +1,15 @@
 /** The steps for the programs of Kubernetes on a node, which can be static Pods or units, whatever runs etcd. */
 
-import { shellWord } from '../../../base/safeText';
+import { shellWord } from '../../../base/shellQuoting';
 import {
   adminConfiguration,
   adminKubectl,
-  type Commands,
-  check,
-  type Driver,
   findEncryptionConfiguration,
   manifests,
-  patience,
-  requireTrusted,
   stoppedManifests,
-  waitUntil,
-} from '../../driver';
+} from '../../kubeadmLayout';
+import { check, patience, requireTrusted, waitUntil } from '../../scriptGuards';
+import type { Commands, Driver } from './driver';
 
 /** A kubelet keeps running with an expired certificate, but does not start with one. */
 export const isKubeletExpired =

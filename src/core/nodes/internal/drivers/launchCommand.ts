@@ -1,6 +1,6 @@
 import { presentItems } from '../../../base/collections';
-import { shellWord } from '../../../base/safeText';
-import type { NodeStep } from '../../nodeProfile';
+import { shellWord } from '../../../base/shellQuoting';
+import type { NodeStep } from '../../nodeStep';
 
 /** Returns the command that starts a new member of an existing cluster. */
 export function launchCommand({ node, initialCluster, quota }: NodeStep<'launch'>): string {

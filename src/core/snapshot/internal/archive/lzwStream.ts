@@ -3,7 +3,7 @@
  * has no header.
  */
 
-import { yieldIfDue } from '../../../base/concurrency';
+import { yieldIfDue } from '../../../base/eventLoop';
 import { notUnpacked } from './notUnpacked';
 
 const clearCode = 256;

@@ -10,7 +10,7 @@
  */
 
 import { drain } from '../../../base/collections';
-import { ByteStream } from '../../unpacking';
+import { ByteStream } from '../../byteStream';
 import type { ArchiveEntry } from './archiveEntry';
 import { notUnpacked } from './notUnpacked';
 

@@ -1,9 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createPrivateFile, statRegularFile } from '../../../base/regularFile';
-import { archiveEntries } from '../../findDatabase';
+import { archiveEntries } from '../../archiveEntries';
+import { formatOf, withStart } from '../../fileFormat';
 import { maxSegmentBytes } from '../../logFiles';
-import { formatOf, requireSpace, unpackError, withStart } from '../../unpacking';
+import { requireSpace, unpackError } from '../../unpacking';
 import type { ArchiveEntry } from './archiveEntry';
 import { notUnpacked } from './notUnpacked';
 

@@ -5,7 +5,8 @@ import { EtcdscopeError } from '../../../base/errors';
 import { openRegularFile } from '../../../base/regularFile';
 import { count } from '../../../base/shape';
 import { objectAt, tryParseJson } from '../../../kubernetes/json';
-import { decompress, isUnsupported, readFormat, tooLarge, unpackError } from '../../unpacking';
+import { isUnsupported } from '../../fileFormat';
+import { decompress, readFormat, tooLarge, unpackError } from '../../unpacking';
 import { notUnpacked } from '../archive/notUnpacked';
 
 /** A change of a key, with the time at which the backup tool received it. */

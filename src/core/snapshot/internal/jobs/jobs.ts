@@ -5,8 +5,10 @@
 
 import type { LogState } from '../../logFiles';
 import type { RebuildAccount } from '../../rebuildAccount';
-import { checkDigest, type DigestCheck, databaseSize, type KineOrigin } from '../../snapshotDescription';
+import type { KineOrigin } from '../../snapshotDescription';
+import { databaseSize } from '../../snapshotDigest';
 import type { LogArchive } from '../archive/unpackLogFiles';
+import { checkDigest, type DigestCheck } from '../checkDigest';
 import type { IncrementFiles, ReplayedIncrements } from '../increments/replayIncrements';
 import { buildKeyIndex } from '../keyIndex/buildKeyIndex';
 import type { KeyIndexData, ReadPart, SharedPart, SortedShare } from '../keyIndex/keyIndexData';

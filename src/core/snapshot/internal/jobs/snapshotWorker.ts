@@ -2,7 +2,7 @@
 
 import { parentPort, workerData } from 'node:worker_threads';
 import { isEtcdscopeError, withoutMessage } from '../../../base/errors';
-import { databaseSize } from '../../snapshotDescription';
+import { databaseSize } from '../../snapshotDigest';
 import { unpackLogFiles } from '../archive/unpackLogFiles';
 import { replayIncrements } from '../increments/replayIncrements';
 import { buildIndexPart } from '../keyIndex/buildKeyIndex';

@@ -1,6 +1,6 @@
 import type { OpenFile } from '../../../base/regularFile';
 import { runJob } from '../../runJob';
-import type { DigestCheck } from '../../snapshotDescription';
+import type { DigestCheck } from '../checkDigest';
 
 /**
  * A check of the digest that runs beside other work on the file. Nothing can divide SHA-256, so it is usually the last

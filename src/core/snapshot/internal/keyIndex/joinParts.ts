@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../../../base/errors';
-import { Damage } from '../../snapshotDescription';
+import { Damage } from '../../damageReport';
 import { areApart } from '../pages/reachedPages';
 import type {
   GroupedKeys,

@@ -1,5 +1,5 @@
 import { copiedInto } from '../../../base/collections';
-import type { DamagedPage, DamageReport } from '../../snapshotDescription';
+import type { DamagedPage, DamageReport } from '../../damageReport';
 import type { ReachedShare } from '../pages/reachedPages';
 
 /** The directories of one or two parts, sorted by their bytes and without duplicates. */

@@ -4,7 +4,7 @@
  * size. Positions are relative to the element itself (etcd-io/bbolt, internal/common/page.go).
  */
 
-import type { DamageReason } from '../../snapshotDescription';
+import type { DamageReason } from '../../damageReport';
 import { readUint16, readUint32, readUint64 } from './fileReads';
 
 export interface Page {

@@ -4,7 +4,8 @@
  */
 
 import { textFromBytes } from '../../../base/bytes';
-import { Damage, readDatabaseLayout } from '../../snapshotDescription';
+import { Damage } from '../../damageReport';
+import { readDatabaseLayout } from '../../databaseLayout';
 import {
   checkedPage,
   childPages,

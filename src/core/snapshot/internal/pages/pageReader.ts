@@ -1,5 +1,6 @@
 import { EtcdscopeError } from '../../../base/errors';
-import type { DamageReason, DatabaseLayout } from '../../snapshotDescription';
+import type { DamageReason } from '../../damageReport';
+import type { DatabaseLayout } from '../../databaseLayout';
 import { checkedPage, elementCount, largestRun, overflowPages, type Page, pageKind } from './boltPage';
 import { readInto } from './fileReads';
 

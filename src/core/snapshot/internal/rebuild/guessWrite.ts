@@ -3,7 +3,7 @@
  * read.
  */
 
-import type { RevisionRange } from '../../snapshotDescription';
+import type { RevisionRange } from '../../revisionRanges';
 import { guardOf } from '../wal/guardOfTransaction';
 import { changesIn, type LoggedCompare, type LoggedRequest } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';

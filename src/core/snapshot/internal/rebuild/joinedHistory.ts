@@ -1,4 +1,4 @@
-import { appendRange, commonRanges, type RevisionRange, rangeWith } from '../../snapshotDescription';
+import { appendRange, commonRanges, type RevisionRange, rangeWith } from '../../revisionRanges';
 import { type ChangeTable, mark } from './changeTable';
 import type { JoinedLog } from './joinedLog';
 import type { SideState } from './sideState';

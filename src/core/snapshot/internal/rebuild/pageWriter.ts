@@ -2,7 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import { EtcdscopeError } from '../../../base/errors';
-import { fnv1a64, formatVersion, magic, metaBytes } from '../../snapshotDescription';
+import { fnv1a64, formatVersion, magic, metaBytes } from '../../databaseLayout';
 import { branchFlag, bucketFlag, elementBytes, freelistFlag, leafFlag, pageHeaderBytes } from '../pages/boltPage';
 
 /** Bytes. bbolt takes the page size from the file, whatever that of the machine is. */

@@ -1,6 +1,7 @@
 /** The job that rebuilds a snapshot from open files. */
 
 import { EtcdscopeError, throwUnless } from '../../../base/errors';
+import { hasNewTransaction } from '../../databaseLayout';
 import {
   type DatabaseAccount,
   isCertain,
@@ -9,7 +10,7 @@ import {
   type LostEnd,
   type RebuildAccount,
 } from '../../rebuildAccount';
-import { hasNewTransaction, type RevisionRange, rangeWith } from '../../snapshotDescription';
+import { type RevisionRange, rangeWith } from '../../revisionRanges';
 import { scaled } from '../jobs/withProgress';
 import { changesIn } from '../wal/loggedRequest';
 import { ReplayedKeys } from '../wal/replayedKeys';

@@ -2,7 +2,7 @@
 
 import { equalBytes } from '../../../base/bytes';
 import { EtcdscopeError } from '../../../base/errors';
-import { rangeWith } from '../../snapshotDescription';
+import { rangeWith } from '../../revisionRanges';
 import type { Span } from '../wal/loggedRequest';
 import type { ReplayedKeys } from '../wal/replayedKeys';
 import { hashOfRow } from '../wal/replayLog';

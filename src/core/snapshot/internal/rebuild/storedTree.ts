@@ -2,17 +2,11 @@
 
 import { textFromBytes } from '../../../base/bytes';
 import { throwUnless } from '../../../base/errors';
-import {
-  appendRange,
-  Damage,
-  type DatabaseLayout,
-  type DigestState,
-  databaseSize,
-  type RevisionRange,
-  readDatabaseLayout,
-  type SnapshotFacts,
-  type WalFileState,
-} from '../../snapshotDescription';
+import { Damage } from '../../damageReport';
+import { type DatabaseLayout, readDatabaseLayout } from '../../databaseLayout';
+import { appendRange, type RevisionRange } from '../../revisionRanges';
+import type { SnapshotFacts, WalFileState } from '../../snapshotDescription';
+import { type DigestState, databaseSize } from '../../snapshotDigest';
 import { withProgress } from '../jobs/withProgress';
 import { type StrayLeaf, strayLeaves } from '../keyIndex/recoverKeyIndex';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';

@@ -5,7 +5,7 @@
 
 import { bytesFromText, compareBytes, equalBytes } from '../../../base/bytes';
 import { presentItems } from '../../../base/collections';
-import { endOfKeyspace, nextKey } from '../../../base/keyValue';
+import { endOfKeyspace, nextKey } from '../../../base/keyRange';
 import type { BucketEntry } from '../pages/buckets';
 import { encodeFields, SmallMessage } from '../smallMessages';
 import { factsFrom } from '../survey/fileFacts';

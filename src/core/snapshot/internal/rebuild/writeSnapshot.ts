@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { bytesFromText, compareBytes, textFromBytes } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
-import { readIntoHash } from '../../snapshotDescription';
+import { readIntoHash } from '../checkDigest';
 import { scaled } from '../jobs/withProgress';
 import { deletionMark, revisionBytes, separator } from '../keyIndex/storedRecord';
 import type { BucketEntry } from '../pages/buckets';

@@ -1,4 +1,4 @@
-import { PastKeys } from '../../../keyspace/writeHistory';
+import { PastKeys } from '../../../keyspace/pastValues';
 import { hasAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
 import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';

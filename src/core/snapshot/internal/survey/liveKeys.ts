@@ -1,6 +1,6 @@
 import { randomFillSync } from 'node:crypto';
 import { copiedInto } from '../../../base/collections';
-import type { DamagedPage } from '../../snapshotDescription';
+import type { DamagedPage } from '../../damageReport';
 import { withProgress } from '../jobs/withProgress';
 import { largestGroup, rowsByDirectory } from '../keyIndex/groupedKeys';
 import type { KeyList } from '../keyIndex/keyIndexData';

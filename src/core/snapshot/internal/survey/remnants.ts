@@ -1,5 +1,5 @@
 import { crc32c } from '../../../base/checksums';
-import { readDatabaseLayout } from '../../snapshotDescription';
+import { readDatabaseLayout } from '../../databaseLayout';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
 import { newWalk } from '../pages/buckets';

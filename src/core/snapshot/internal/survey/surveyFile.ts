@@ -1,5 +1,6 @@
 import { textFromBytes } from '../../../base/bytes';
-import type { DamagedPage, SnapshotFacts } from '../../snapshotDescription';
+import type { DamagedPage } from '../../damageReport';
+import type { SnapshotFacts } from '../../snapshotDescription';
 import { withProgress } from '../jobs/withProgress';
 import { BranchKeys } from '../pages/branchKeys';
 import { type Bucket, type BucketEntry, bucketsIn, entriesOf, newWalk, type Walk, walkOfFile } from '../pages/buckets';

@@ -1,6 +1,6 @@
 import { copiedInto } from '../../../base/collections';
 import { EtcdscopeError } from '../../../base/errors';
-import { WireReader } from '../../../kubernetes/wireFormat';
+import { WireReader } from '../../../kubernetes/wireReader';
 import type { JobFile } from '../pages/fileReads';
 import type { Span } from './loggedRequest';
 import { LoggedVoters } from './loggedVoters';

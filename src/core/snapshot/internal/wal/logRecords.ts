@@ -1,6 +1,6 @@
 import { crc32cOf } from '../../../base/checksums';
-import { ProblemError } from '../../../kubernetes/json';
-import { WireReader, wireType } from '../../../kubernetes/wireFormat';
+import { ProblemError } from '../../../kubernetes/decodingProblem';
+import { WireReader, wireType } from '../../../kubernetes/wireReader';
 
 /** The types of records (etcd-io/etcd, server/storage/wal/wal.go). */
 export const recordType = { metadata: 1, entry: 2, hardState: 3, checksum: 4, snapshot: 5 } as const;

@@ -3,7 +3,7 @@
  * `ReadAll`, `Repair`).
  */
 
-import { WireReader } from '../../../kubernetes/wireFormat';
+import { WireReader } from '../../../kubernetes/wireReader';
 import type { LogState } from '../../logFiles';
 import type { JobFile } from '../pages/fileReads';
 import { frameBytes, LogRecords, recordType } from './logRecords';

@@ -1,4 +1,5 @@
-import { databaseSize, type SnapshotAlarm } from '../../snapshotDescription';
+import type { SnapshotAlarm } from '../../snapshotDescription';
+import { databaseSize } from '../../snapshotDigest';
 import { withProgress } from '../jobs/withProgress';
 import { compactedRevision, maxMetaEntries } from '../keyIndex/buildKeyIndex';
 import { emptyRecord, isDeletion, isRevision, keyValueFrom, readRecord, signed64 } from '../keyIndex/storedRecord';

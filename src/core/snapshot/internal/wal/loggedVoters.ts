@@ -1,4 +1,4 @@
-import { readFields, type WireReader } from '../../../kubernetes/wireFormat';
+import { readFields, type WireReader } from '../../../kubernetes/wireReader';
 import { readRaftId, readRaftNumber } from './raftEntry';
 
 /** The kinds of membership changes (etcd-io/raft, raftpb/raft.proto, `ConfChangeType`). */

@@ -1,4 +1,4 @@
-import { readFields, type WireReader, wireType } from '../../../kubernetes/wireFormat';
+import { readFields, type WireReader, wireType } from '../../../kubernetes/wireReader';
 import type { Span } from './loggedRequest';
 
 /** An entry of the Raft log (etcd-io/raft, raftpb/raft.proto). */

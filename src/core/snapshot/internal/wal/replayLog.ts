@@ -1,7 +1,8 @@
 import { equalBytes } from '../../../base/bytes';
 import { EtcdscopeError } from '../../../base/errors';
 import { noValue } from '../../../base/keyValue';
-import { checkDigest, hasNewTransaction } from '../../snapshotDescription';
+import { hasNewTransaction } from '../../databaseLayout';
+import { checkDigest } from '../checkDigest';
 import { scaled } from '../jobs/withProgress';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import { keyHash } from '../keyIndex/keyTable';

@@ -1,6 +1,6 @@
 import { equalBytes } from '../../../base/bytes';
 import { copiedInto, firstNotBefore } from '../../../base/collections';
-import { endOfKeyspace } from '../../../base/keyValue';
+import { endOfKeyspace } from '../../../base/keyRange';
 import { KeyTable } from '../keyIndex/keyTable';
 import { SortingRoom, sortKeys } from '../keyIndex/sortKeys';
 import type { Span } from './loggedRequest';

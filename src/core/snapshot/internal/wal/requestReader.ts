@@ -3,8 +3,8 @@
  * api/etcdserverpb/raft_internal.proto) with the messages of api/etcdserverpb/rpc.proto.
  */
 
-import { ProblemError } from '../../../kubernetes/json';
-import { WireReader, wireType } from '../../../kubernetes/wireFormat';
+import { ProblemError } from '../../../kubernetes/decodingProblem';
+import { WireReader, wireType } from '../../../kubernetes/wireReader';
 import { alarmName } from '../survey/fileFacts';
 import type {
   CompareResult,

@@ -10,7 +10,7 @@ import type { EtcdStore } from '../../../etcd/etcdStore';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { isEditError } from '../../../kubernetes/editError';
 import { isJsonObject, objectAt } from '../../../kubernetes/json';
-import { without } from '../../../kubernetes/objectKinds';
+import { without } from '../../../kubernetes/objectCopies';
 import { renderJson } from '../../../kubernetes/renderValue';
 import { encodeEditInThread } from '../../../kubernetes/textThread';
 import {
@@ -20,7 +20,8 @@ import {
   type ChangeReport,
   transactionLimits,
 } from '../../applyChanges';
-import { type ChangePlan, changedValue, type PlannedChange, type ValueCodec } from '../../changePlan';
+import type { ChangePlan, PlannedChange } from '../../changePlan';
+import { changedValue, type ValueCodec } from '../../valueCodec';
 
 export interface ApplyReturningOptions extends ApplyOptions {
   readonly codec: ValueCodec;

@@ -1,6 +1,6 @@
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { type JsonObject, objectAt } from '../../../kubernetes/json';
-import { withField, without } from '../../../kubernetes/objectKinds';
+import { withField, without } from '../../../kubernetes/objectCopies';
 import { renderJson } from '../../../kubernetes/renderValue';
 import { encodeEditInThread } from '../../../kubernetes/textThread';
 import { replaceUids } from './replaceUids';

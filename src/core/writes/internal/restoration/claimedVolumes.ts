@@ -11,7 +11,8 @@ import { keyText } from '../../../keyspace/keyText';
 import { type JsonObject, objectAt } from '../../../kubernetes/json';
 import { type ObjectName, placesOf } from '../../../kubernetes/objectKinds';
 import type { StoredPlace } from '../../../kubernetes/registryObjects';
-import { currentFacts, nameIn, type ObjectSource, type Returning, type VolumeState } from '../../objectIdentities';
+import { currentFacts, nameIn, type ObjectSource } from '../../objectLinks';
+import type { Returning, VolumeState } from '../../returningObject';
 import type { Binding, ClaimBinding } from './binding';
 
 export interface ReturningClaim {

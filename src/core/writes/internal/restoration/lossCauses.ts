@@ -1,15 +1,16 @@
 import { batchesOf } from '../../../base/collections';
 import { throwIfUnexpected } from '../../../base/errors';
 import type { CallOptions, KeyValue } from '../../../base/keyValue';
-import type { EtcdReader } from '../../../etcd/etcdStore';
-import { type PastKey, readPastKeys } from '../../../keyspace/keyReads';
+import type { EtcdReader } from '../../../etcd/etcdReader';
 import { keyText } from '../../../keyspace/keyText';
+import { type PastKey, readPastKeys } from '../../../keyspace/readKey';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { isBeingDeleted, isJsonObject, type JsonValue, objectAt, objectsAt } from '../../../kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../kubernetes/registryPath';
-import { readTogether, type ValueCodec } from '../../changePlan';
-import { linksOf, type ObjectLinks, type OwnerLink, whatItDependsOn } from '../../objectIdentities';
+import { readTogether } from '../../changePlan';
+import { linksOf, type ObjectLinks, type OwnerLink, whatItDependsOn } from '../../objectLinks';
+import type { ValueCodec } from '../../valueCodec';
 import { keysOfOwner } from './planReturn';
 
 export interface CheckOptions extends CallOptions {

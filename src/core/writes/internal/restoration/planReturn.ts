@@ -8,13 +8,15 @@
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../../base/bytes';
 import { batchesOf, getOrCreate } from '../../../base/collections';
-import { type CallOptions, prefixRange } from '../../../base/keyValue';
+import { prefixRange } from '../../../base/keyRange';
+import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { groupOf, type ObjectName, placesOf } from '../../../kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../../kubernetes/registryObjects';
 import { readTogether, withCurrentStates } from '../../changePlan';
-import { linksOf, type ObjectLinks, type OwnerLink, publishedNames } from '../../objectIdentities';
+import { linksOf, type ObjectLinks, type OwnerLink } from '../../objectLinks';
+import { publishedNames } from '../../returningObject';
 
 /** A key that is to be written with its former value. */
 export interface ReturningKey {

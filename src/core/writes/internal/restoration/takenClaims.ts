@@ -1,11 +1,12 @@
 import { bytesFromText } from '../../../base/bytes';
 import { throwUnless } from '../../../base/errors';
-import { type CallOptions, type KeyValue, prefixRange } from '../../../base/keyValue';
+import { prefixRange } from '../../../base/keyRange';
+import type { CallOptions, KeyValue } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { placeOfStoredKey } from '../../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../kubernetes/registryPath';
-import { linksOf } from '../../objectIdentities';
+import { linksOf } from '../../objectLinks';
 
 /** Maximum number of namespaces, and of claims in one of them. */
 const maxNamespaces = 50;

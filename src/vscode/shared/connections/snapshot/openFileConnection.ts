@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Corruption, type FileChange, snapshotSource, walSource } from '../../../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../../../core/base/errors';
-import type { SnapshotStore } from '../../../../core/snapshot/openSnapshot';
+import type { SnapshotStore } from '../../../../core/snapshot/snapshotStore';
 import { commands } from '../../../../manifest/commands';
 import type { ConnectionConfiguration, ConnectionFile } from '../../../../report/connectionConfiguration';
 import { errorSentence } from '../../../../report/errors/errorSentences';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { prefixRange } from '../../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../../src/core/base/keyRange';
 import { estimateBytes } from '../../../../../src/core/health/internal/kubernetes/estimateBytes';
 import { MemoryReader } from '../../../../support/memoryReader';
 

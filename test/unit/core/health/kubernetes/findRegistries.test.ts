@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes';
-import { encryptAtRest } from '../../../../../src/core/encryption/atRestCiphers';
+import { findResources, secretsPrefixes } from '../../../../../src/core/encryption/auditableResources';
 import { auditEncryption } from '../../../../../src/core/encryption/auditEncryption';
-import { findResources, policyPrefixes, secretsPrefixes } from '../../../../../src/core/encryption/auditReport';
-import {
-  createEncryptionConfiguration,
-  parseEncryptionConfiguration,
-} from '../../../../../src/core/encryption/configurationText';
+import { createEncryptionConfiguration } from '../../../../../src/core/encryption/createEncryptionConfiguration';
+import { encryptAtRest } from '../../../../../src/core/encryption/encryptAtRest';
+import { policyPrefixes } from '../../../../../src/core/encryption/encryptionPolicy';
+import { parseEncryptionConfiguration } from '../../../../../src/core/encryption/parseEncryptionConfiguration';
+import { findRegistries, hasKubernetes } from '../../../../../src/core/health/findRegistries';
 import { valueSizes } from '../../../../../src/core/health/internal/kubernetes/valueSizes';
-import { findRegistries, hasKubernetes, kubernetesFacts } from '../../../../../src/core/health/kubernetesFacts';
+import { kubernetesFacts } from '../../../../../src/core/health/kubernetesFacts';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { healthFacts, statusOf } from '../../../../support/healthFacts';
 import { MemoryReader } from '../../../../support/memoryReader';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Deadline } from '../../../../../src/core/health/deadline';
 import { sampleKeyspace } from '../../../../../src/core/health/internal/kubernetes/keyspaceFacts';
-import { Deadline } from '../../../../../src/core/health/memberState';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { MemoryReader } from '../../../../support/memoryReader';
 

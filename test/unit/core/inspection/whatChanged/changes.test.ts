@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type Timeline, whatChangedView } from '../../../../../src/capabilities/history/whatChanged/whatChangedView';
-import { differenceHistory, whatChanged } from '../../../../../src/core/inspection/whatChanged';
+import { differenceHistory } from '../../../../../src/core/inspection/differenceHistory';
+import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
 import { RevisionClock } from '../../../../../src/core/keyspace/revisionClock';
 import type { AuditEntry, AuditLog } from '../../../../../src/core/kubernetes/auditLog';
 import { objectProblemText } from '../../../../../src/report/whatChangedTexts';

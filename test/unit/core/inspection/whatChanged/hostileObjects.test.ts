@@ -3,7 +3,7 @@ import { jsonOf } from '../../../../../src/core/inspection/internal/whatChanged/
 import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
 import { concealValue } from '../../../../../src/core/kubernetes/concealValue';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { leafPaths } from '../../../../../src/core/kubernetes/fieldBlame';
+import { leafPaths } from '../../../../../src/core/kubernetes/fieldHistory';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { jsonText } from '../../../../../src/report/writers/dataFormats';
 import { hostileMessages, leak, ordinaryMessages } from '../../../../support/hostileMessages';

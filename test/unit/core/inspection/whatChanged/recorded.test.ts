@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { differenceHistory, whatChanged } from '../../../../../src/core/inspection/whatChanged';
+import { differenceHistory } from '../../../../../src/core/inspection/differenceHistory';
+import { whatChanged } from '../../../../../src/core/inspection/whatChanged';
 import { openSnapshot } from '../../../../../src/core/snapshot/openSnapshot';
 import { objectProblemText } from '../../../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../../../src/report/writers/dataFormats';

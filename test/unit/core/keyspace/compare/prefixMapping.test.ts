@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict';
 import { bytesFromText, compareBytes, hexFromBytes, textFromBytes } from '../../../../../src/core/base/bytes';
-import { endOfKeyspace, type KeyRange, prefixRange } from '../../../../../src/core/base/keyValue';
-import {
-  compareKeyspaces,
-  mappedKey,
-  mappedReader,
-  mappedSpans,
-  reversedMapping,
-} from '../../../../../src/core/keyspace/compareKeyspaces';
-import { isInRange } from '../../../../../src/core/keyspace/keyspaceReader';
-import { walkValues } from '../../../../../src/core/keyspace/walkKeys';
+import { endOfKeyspace, type KeyRange, prefixRange } from '../../../../../src/core/base/keyRange';
+import { compareKeyspaces } from '../../../../../src/core/keyspace/compareKeyspaces';
+import { mappedKey, mappedReader, mappedSpans, reversedMapping } from '../../../../../src/core/keyspace/prefixMapping';
+import { isInRange } from '../../../../../src/core/keyspace/spans';
+import { walkValues } from '../../../../../src/core/keyspace/walkValues';
 import { MemoryReader } from '../../../../support/memoryReader';
 import { seededRandom } from '../../../../support/seededRandom';
 

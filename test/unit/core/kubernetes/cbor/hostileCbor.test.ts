@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { concatBytes, emptyBytes } from '../../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import type { Problem } from '../../../../../src/core/kubernetes/json';
+import type { Problem } from '../../../../../src/core/kubernetes/decodingProblem';
 import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { base64Bytes, bytes, head, list, map, stored, string } from './cborBytes';
 

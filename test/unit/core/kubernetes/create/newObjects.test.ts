@@ -9,8 +9,8 @@ import { withDefaults } from '../../../../../src/core/kubernetes/internal/create
 import { encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { validateObject } from '../../../../../src/core/kubernetes/internal/validation/validateObject';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import { definedType, newObjectText } from '../../../../../src/core/kubernetes/newObjectText';
 import { placesOf } from '../../../../../src/core/kubernetes/objectKinds';
-import { definedType, newObjectText } from '../../../../../src/core/kubernetes/proposals';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { findKind } from '../../../../../src/core/kubernetes/schema';
 import { storedKeys } from '../../../../support/kubernetesA';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import type { DecodedValue } from '../../../../../src/core/kubernetes/decodedValue';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
-import { type WriteOrigin, writeOrigin } from '../../../../../src/core/kubernetes/describeChange';
+import { type WriteOrigin, writeOrigin } from '../../../../../src/core/kubernetes/writeOrigin';
 import { storedEvents } from '../../../../support/kubernetesA';
 
 const key = bytesFromText('/registry/lab.example.com/widgets/shop/first');

@@ -3,18 +3,14 @@ import { reviewWrite } from '../../../../../src/capabilities/values/shared/revie
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
 import { isEditError } from '../../../../../src/core/kubernetes/editError';
-import { ObjectText, shapeOfKind } from '../../../../../src/core/kubernetes/fieldShapes';
+import { shapeOfKind } from '../../../../../src/core/kubernetes/fieldShapes';
 import { encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import { findReferences, locateFields } from '../../../../../src/core/kubernetes/internal/references/findReferences';
 import type { JsonObject } from '../../../../../src/core/kubernetes/json';
-import {
-  cursorAt,
-  namedObjectsAt,
-  omissionsOf,
-  proposalsAt,
-  quickFixesAt,
-  shapeAtCursor,
-} from '../../../../../src/core/kubernetes/proposals';
+import { ObjectText } from '../../../../../src/core/kubernetes/objectText';
+import { omissionsOf } from '../../../../../src/core/kubernetes/omittedFields';
+import { cursorAt, namedObjectsAt, proposalsAt, shapeAtCursor } from '../../../../../src/core/kubernetes/proposals';
+import { quickFixesAt } from '../../../../../src/core/kubernetes/quickFixes';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';

@@ -5,7 +5,8 @@ import { readSpans } from '../../../../../src/core/kubernetes/internal/encode/by
 import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/internal/encode/encodeEdit';
 import type { JsonObject, JsonValue } from '../../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderYaml, writeYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { writeYaml } from '../../../../../src/core/kubernetes/writeYaml';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
 import { envelope, field, varintField } from './wireTree';

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { nearestName } from '../../../../../src/core/kubernetes/editError';
 import { matchElements } from '../../../../../src/core/kubernetes/internal/encode/matchElements';
 import { readPlainScalar } from '../../../../../src/core/kubernetes/internal/encode/plainScalar';
 import {
@@ -7,7 +6,8 @@ import {
   canonicalMicroTime,
   canonicalTime,
 } from '../../../../../src/core/kubernetes/internal/encode/readTime';
-import { parseDuration } from '../../../../../src/core/kubernetes/notation';
+import { nearestName } from '../../../../../src/core/kubernetes/nearestName';
+import { parseDuration } from '../../../../../src/core/kubernetes/parseDuration';
 
 describe('kubernetes encode: plain scalars', () => {
   it('mean what they mean to kubectl', () => {

@@ -6,8 +6,9 @@ import { encodeEdit, encodeNew } from '../../../../../src/core/kubernetes/intern
 import { encodeMessage } from '../../../../../src/core/kubernetes/internal/encode/encodeMessage';
 import type { JsonObject } from '../../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
-import { renderJson, renderYaml, writeYaml } from '../../../../../src/core/kubernetes/renderValue';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { findKind } from '../../../../../src/core/kubernetes/schema';
+import { writeYaml } from '../../../../../src/core/kubernetes/writeYaml';
 import { storedKeys } from '../../../../support/kubernetesA';
 import { kubernetesTestData } from '../../../../support/kubernetesTestData';
 

@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
 import { locateFields } from '../../../../../src/core/kubernetes/internal/references/findReferences';
-import {
-  maxLocated,
-  placeAt,
-  type Reference,
-  referencesAt,
-  referencesOf,
-} from '../../../../../src/core/kubernetes/references';
+import { type Reference, referencesOf } from '../../../../../src/core/kubernetes/references';
+import { maxLocated, placeAt, referencesAt } from '../../../../../src/core/kubernetes/referencesInText';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import { storedKeys } from '../../../../support/kubernetesA';

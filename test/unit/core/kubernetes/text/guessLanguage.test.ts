@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guessLanguage } from '../../../../../src/core/kubernetes/notation';
+import { guessLanguage } from '../../../../../src/core/kubernetes/guessLanguage';
 
 describe('guessLanguage', () => {
   it('recognizes configuration by its text', () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { decodeValue } from '../../../../../src/core/kubernetes/decodeValue';
+import { isJsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
+import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
 import {
   findEntry,
   maxEntries,
   type OutlineEntry,
   outlineOfText,
-} from '../../../../../src/core/kubernetes/fieldShapes';
-import { isJsonObject, type JsonValue } from '../../../../../src/core/kubernetes/json';
-import { renderJson, renderYaml } from '../../../../../src/core/kubernetes/renderValue';
+} from '../../../../../src/core/kubernetes/textOutline';
 import { storedKeys } from '../../../../support/kubernetesA';
 
 /** Names, nested as in the outline. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
 import { keyText } from '../../../../../src/core/keyspace/keyText';
-import { plainCodec } from '../../../../../src/core/writes/changePlan';
 import { type FormerKey, planRestoration } from '../../../../../src/core/writes/restoration';
+import { plainCodec } from '../../../../../src/core/writes/valueCodec';
 import { MemoryReader } from '../../../../support/memoryReader';
 
 /** A stored object, as an API server with `--storage-media-type=application/json` writes it. */

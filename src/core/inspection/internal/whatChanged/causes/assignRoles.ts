@@ -3,8 +3,8 @@
  */
 
 import type { Role } from '../../../changeTimeline';
-import { rateRisk } from '../../../concern';
 import { type Change, inOrder, undoes } from '../change';
+import { rateRisk } from '../changeRisk';
 import type { Dependent } from '../dependencies';
 import { areWithin, canPrecede, isLongBefore } from '../moment';
 import { findCreation } from './changeConditions';

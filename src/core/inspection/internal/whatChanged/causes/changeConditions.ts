@@ -1,11 +1,11 @@
 /** What the rows of `causeTable.ts` ask of a change. */
 
 import { fieldAt, listAt, numberAt, objectAt, textAt, timeAt } from '../../../../kubernetes/json';
-import { matchesSelector } from '../../../../kubernetes/objectKinds';
-import { quantityNumber } from '../../../../kubernetes/schema';
+import { matchesSelector } from '../../../../kubernetes/labelSelectors';
+import { quantityNumber } from '../../../../kubernetes/quantity';
 import type { CauseAction } from '../../../changeTimeline';
-import { isOnlyMetadata, isReload } from '../../../concern';
 import type { Change } from '../change';
+import { isOnlyMetadata, isReload } from '../changeRisk';
 import type { Dependent } from '../dependencies';
 import { areWithin, canPrecede, isLongBefore, type Moment, measureDelay } from '../moment';
 import { sumRequests } from '../objectTraits';

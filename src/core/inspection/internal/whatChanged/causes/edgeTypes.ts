@@ -2,9 +2,10 @@
 
 import { presentItems } from '../../../../base/collections';
 import { textAt } from '../../../../kubernetes/json';
-import { isKnownKind, matchesSelector } from '../../../../kubernetes/objectKinds';
+import { matchesSelector } from '../../../../kubernetes/labelSelectors';
+import { isKnownKind } from '../../../../kubernetes/objectKinds';
 import type { EdgeType, TimelineObject } from '../../../changeTimeline';
-import { workloadKinds } from '../../../concern';
+import { workloadKinds } from '../changeRisk';
 import type { Dependent, Use } from '../dependencies';
 import { includesAccount, type Traits } from '../objectTraits';
 import { jsonOf } from '../writtenObject';

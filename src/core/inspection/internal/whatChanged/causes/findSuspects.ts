@@ -7,10 +7,10 @@
  */
 
 import { groupBy } from '../../../../base/collections';
-import type { FieldChange } from '../../../../kubernetes/fieldChanges';
+import type { FieldChange } from '../../../../kubernetes/fieldChange';
 import { type EvidenceClass, evidenceClasses, type PathStep } from '../../../changeTimeline';
-import { isOnlyMetadata, rateRisk } from '../../../concern';
 import { type Change, inOrder, undoes } from '../change';
+import { isOnlyMetadata, rateRisk } from '../changeRisk';
 import type { Dependent } from '../dependencies';
 import { areWithin, canPrecede, isLongBefore, type Moment } from '../moment';
 import type { TimelineFacts } from '../timelineFacts';

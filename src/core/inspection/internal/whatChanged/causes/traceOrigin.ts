@@ -1,9 +1,10 @@
 /** An effect never outranks its cause: a write of a controller is replaced by the change that it has carried out. */
 
-import type { FieldChange } from '../../../../kubernetes/fieldChanges';
+import type { FieldChange } from '../../../../kubernetes/fieldChange';
+import { systemWriter } from '../../../alarmingChanges';
 import type { PathStep } from '../../../changeTimeline';
-import { isOnlyMetadata, personalWriter, systemWriter } from '../../../concern';
 import type { Change } from '../change';
+import { isOnlyMetadata, personalWriter } from '../changeRisk';
 import { areWithin, canPrecede, type Moment } from '../moment';
 import { resemblesProgram } from './edgeTypes';
 import type { ObjectGraph } from './objectGraph';

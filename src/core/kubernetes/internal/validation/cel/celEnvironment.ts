@@ -5,8 +5,8 @@
 
 import { isIP } from 'node:net';
 import { Environment } from '@marcbachmann/cel-js';
-import { formats } from '../../../refusal';
-import { quantityNumber } from '../../../schema';
+import { quantityNumber } from '../../../quantity';
+import { formats } from '../../../stringFormats';
 import { goPattern } from '../goPattern';
 import { chargeResults, spend } from './sizeBudget';
 

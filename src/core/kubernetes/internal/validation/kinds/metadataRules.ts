@@ -1,6 +1,6 @@
 /** What all kinds share. Source: k8s.io/apimachinery, pkg/api/validation and pkg/apis/meta/v1/validation. */
 
-import type { FormatName } from '../../../refusal';
+import type { FormatName } from '../../../stringFormats';
 import type { Field } from '../checkedField';
 import {
   dnsLabel,

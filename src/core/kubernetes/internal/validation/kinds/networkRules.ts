@@ -5,7 +5,7 @@
 
 import { BlockList } from 'node:net';
 import { equalJson } from '../../../json';
-import { formats } from '../../../refusal';
+import { formats } from '../../../stringFormats';
 import type { Field } from '../checkedField';
 import {
   allowedIf,

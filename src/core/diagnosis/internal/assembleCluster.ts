@@ -1,0 +1,205 @@
+/** Puts the members together to a cluster, and decides from the evidence which of them run. */
+
+import { hasCode } from '../../base/errors';
+import type { Cluster, Failure, RunState } from '../diagnosedCluster';
+import {
+  currentRun,
+  hasHeardPeer,
+  isCalledBy,
+  isRecent,
+  isUnresponsive,
+  lastBreak,
+  memberWithId,
+  proberInterval,
+} from '../diagnosedCluster';
+import type { Evidence } from '../evidence';
+import { isAfter, minute, second } from '../evidence';
+import type { Member } from '../knownMember';
+import { absenceOf } from '../knownMember';
+import { chooseMainAnswer } from '../liveAnswer';
+import { preventsStart } from '../memberDirectory';
+import type { Run } from '../memberRun';
+import { endOf, isLeaderless, lastAbout, lastOf, signalsOf } from '../memberRun';
+import { findMembers } from './findMembers';
+import { judgeReports } from './logs/currentLines';
+import type { ReadFile } from './readDiagnostics';
+
+export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
+  const main = chooseMainAnswer(files.flatMap(({ inquiry }) => inquiry?.answer ?? []));
+  const members = findMembers(files, main);
+  const failures = members.flatMap(member => failuresOf(member, members));
+  const runStates = new Map(
+    members.map(member => [
+      member,
+      stateNow(member, failures) ?? stateInFiles(member) ?? stateInLogs(member, failures),
+    ]),
+  );
+  const voters = main
+    ? members.filter(({ listed }) => listed && !listed.isLearner && main.members.includes(listed))
+    : (votersOf(members) ?? stalledVoters(failures));
+  const judged = judgeReports(
+    files,
+    members,
+    members.filter(member => runStates.get(member) === 'serving'),
+  );
+  const reports = judged.filter(({ isCurrent }) => isCurrent);
+  return {
+    members,
+    files,
+    now,
+    end: Math.max(0, ...members.map(({ runs }) => runs.at(-1)?.to ?? 0)),
+    failures,
+    clientErrors: reports.filter(({ kind }) => kind === 'clientFailed'),
+    reports,
+    pastReports: judged.filter(({ isCurrent }) => !isCurrent),
+    main,
+    voters,
+    runStates,
+    quorum: judgeQuorum({ main, voters, runStates }),
+  };
+}
+
+function judgeQuorum({ main, voters, runStates }: Pick<Cluster, 'main' | 'voters' | 'runStates'>): Cluster['quorum'] {
+  if (main?.hasLeader) {
+    return 'kept';
+  }
+  const count = (state: RunState, members: Iterable<Member> = runStates.keys()) =>
+    [...members].filter(member => runStates.get(member) === state).length;
+  if (voters !== undefined && count('down', voters) >= voters.length / 2) {
+    return 'lost';
+  }
+  if (count('serving') > 0 && !main) {
+    return 'kept';
+  }
+  return count('leaderless') >= (voters?.length ?? 3) / 2 ? 'lost' : 'unknown';
+}
+
+/** Returns the state by the answer of a member and the probe of its node; undefined if they do not show it. */
+function stateNow(member: Member, failures: readonly Failure[]): RunState | undefined {
+  const { answer, refusal, silence, node } = member;
+  if (answer) {
+    return answer.hasLeader ? 'serving' : 'leaderless';
+  }
+  // Alone, the silence of a machine can be the fault of this machine's network.
+  const isOff = silence && (refusal || failures.some(({ to }) => to === member));
+  const isClosed = hasCode(refusal?.error, 'connection.refused') && !node?.isRunning;
+  if (isOff || isClosed || absenceOf(member)) {
+    return 'down';
+  }
+  // The log of a frozen process ends like that of a healthy one.
+  return isUnresponsive(member) && stateInLogs(member, failures) === 'serving' ? 'unknown' : undefined;
+}
+
+function stateInFiles({ files, runs }: Member): RunState | undefined {
+  const directories = files.flatMap(({ directory }) => directory ?? []);
+  // A member that was replaced runs beside its old directory.
+  if (
+    runs.length > 0 &&
+    directories.length > 0 &&
+    directories.every(({ problem }) => preventsStart(problem) && problem !== 'removed')
+  ) {
+    return 'down';
+  }
+  // A dump of the metrics has no time, so a log can be newer.
+  const hasLeader = runs.length === 0 ? files.find(({ metrics }) => metrics)?.metrics?.hasLeader : undefined;
+  if (hasLeader === undefined) {
+    return undefined;
+  }
+  return hasLeader ? 'serving' : 'leaderless';
+}
+
+function failuresOf(from: Member, members: readonly Member[]): readonly Failure[] {
+  const run = currentRun(from);
+  if (!run || endOf(run)) {
+    return [];
+  }
+  return signalsOf(run, 'peerFailed').flatMap(signal => {
+    const { peer, last, reason } = signal;
+    const to = members.find(member => member !== from && member.ids.has(peer));
+    const connected = lastAbout(run, peer, 'connected');
+    const isBroken = reason === 'closed' || reason === 'cut' || reason === 'silent';
+    const isOver =
+      !isAfter(last, connected) ||
+      // The connections from before an outage time out after it.
+      (isBroken && from.answer?.hasLeader && to?.answer?.hasLeader) ||
+      (connected !== undefined &&
+        !isBroken &&
+        last.time - connected.time < proberInterval &&
+        !isAfter(lastBreak(run, peer), connected)) ||
+      !isRecent(run, last, isBroken || (from.node && to?.answer?.hasLeader) ? 3 * proberInterval : minute) ||
+      (lastAbout(run, peer, 'removed') !== undefined && !run.peerUrls.has(peer));
+    return to && !isOver && !hasReturned(to, last) ? [{ from, to, signal }] : [];
+  });
+}
+
+/** Returns true if a member has started and joined after a line of a different log, which was copied earlier. */
+function hasReturned(member: Member, { time }: Evidence): boolean {
+  const run = currentRun(member);
+  return time > 0 && run !== undefined && run.from > time && lastOf(run, 'ready') !== undefined;
+}
+
+function stateInLogs(member: Member, failures: readonly Failure[]): RunState {
+  const run = currentRun(member);
+  const ports = member.files.flatMap(({ port }) => port ?? []);
+  const gone = failures.filter(
+    each =>
+      each.to === member &&
+      ['refused', 'cut', 'closed', 'noRoute'].includes(each.signal.reason ?? '') &&
+      !isCalledBy(each),
+  );
+  // A member that logs after a failure is not down, whatever that says.
+  const isGone = gone.some(({ signal }) =>
+    signal.reason === 'closed' ? !run && signal.count < 5 : !run || signal.last.time > run.to + second,
+  );
+  if (endOf(run) || isGone || (ports.length > 0 && ports.every(({ state }) => state === 'refused'))) {
+    return 'down';
+  }
+  if (!run) {
+    return 'unknown';
+  }
+  if (isLeaderless(run)) {
+    return 'leaderless';
+  }
+  return lastOf(run, 'ready', 'elected') || (!run.hasStart && hasLeaderSigns(run)) ? 'serving' : 'starting';
+}
+
+/** Without a leader, a member campaigns every few seconds. */
+function hasLeaderSigns(run: Run): boolean {
+  return (
+    run.to - run.from > 10 * second ||
+    lastOf(run, 'slowRequest', 'lateHeartbeat', 'compacted', 'applyFailed') !== undefined
+  );
+}
+
+/** In an excerpt, a member whose reads wait while it fails to reach two others is one of three. */
+function stalledVoters(failures: readonly Failure[]): readonly Member[] | undefined {
+  const stalled = failures.filter(({ from, signal }) =>
+    isAfter(lastOf(currentRun(from), 'readRetry', 'readTimeout', 'noLeader'), signal.first),
+  );
+  const all = [...new Set(stalled.flatMap(({ from, to }) => [from, to]))];
+  return all.length === 3 ? all : undefined;
+}
+
+function votersOf(members: readonly Member[]): readonly Member[] | undefined {
+  const withIds = (ids: readonly string[]) => [...new Set(ids.flatMap(id => memberWithId({ members }, id) ?? []))];
+  // A member that does not start has an old list, or none.
+  const runs = members
+    .flatMap(({ runs: own }) => own.slice(-2))
+    .sort((a, b) => Number(!endOf(a)) - Number(!endOf(b)) || a.to - b.to);
+  const configured = runs.findLast(
+    run => run.voters?.length && !(run.voters.length === 1 && hasHeardPeer(run)),
+  )?.voters;
+  const asking = runs.findLast(run => lastOf(run, 'voteRequest'));
+  const asked = asking && [asking.id ?? '', ...signalsOf(asking, 'voteRequest').map(({ peer }) => peer)];
+  const printed = members.filter(({ listed }) => listed && !listed.isLearner);
+  const stored = members
+    .flatMap(({ files }) => files)
+    .flatMap(({ directory }) => (typeof directory?.database === 'object' ? [directory.database] : []));
+  const newest = stored.sort((a, b) => Number((a.consistentIndex ?? 0n) - (b.consistentIndex ?? 0n))).at(-1);
+  const kept = newest?.members.filter(({ isLearner }) => !isLearner).map(({ id }) => id.toString(16));
+  // A first node of kubeadm that has lost its data founds a cluster of one, until the real leader reaches it.
+  const minSize = runs.some(hasHeardPeer) ? 2 : 1;
+  return [withIds(configured ?? []), printed, withIds(asked ?? []), withIds(kept ?? [])].find(
+    list => list.length >= minSize,
+  );
+}

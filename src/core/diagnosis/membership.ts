@@ -1,0 +1,116 @@
+/**
+ * Decides which members belong to the cluster and which have its data, by comparing the answers and the nodes with each
+ * other.
+ */
+import { groupBy } from '../base/collections';
+import type { ComparedData, Divergence } from '../health/memberState';
+import { doesMajorityAgree, findDivergedMembers, isMajority } from '../health/memberState';
+import type { Cluster } from './diagnosedCluster';
+import type { Member } from './knownMember';
+import { initialClusterOf, peerUrlOf } from './knownMember';
+import type { LiveAnswer } from './liveAnswer';
+import { isEmptyMember } from './liveAnswer';
+
+/** Returns true if a member serves an empty cluster of its own, beside other members. */
+export function isFounder({ members }: Cluster, member: Member): boolean {
+  const { answer } = member;
+  const hasOthers = members.some(other => other !== member && (other.node || other.answer));
+  return answer !== undefined && isEmptyMember(answer) && answer.members.length === 1 && hasOthers;
+}
+
+/** Returns the answer with the current member list; undefined if only a founder has answered, or nobody. */
+export function findMemberList(cluster: Cluster): LiveAnswer | undefined {
+  const { members, main } = cluster;
+  return members.some(member => member.answer === main && isFounder(cluster, member)) ? undefined : main;
+}
+
+/** Without a current member list, every member counts as listed. */
+export function findListing(cluster: Cluster, { listed }: Member): 'voter' | 'learner' | 'unlisted' {
+  const list = findMemberList(cluster);
+  if (list && !(listed && list.members.includes(listed))) {
+    return 'unlisted';
+  }
+  return listed?.isLearner ? 'learner' : 'voter';
+}
+
+/** Returns true if a member that is not listed names a listed one, or is named by one. */
+export function isRelated(cluster: Cluster, member: Member): boolean {
+  const listPeerUrls = (each: Member) => [
+    ...initialClusterOf(each).map(([, url]) => url),
+    ...(each.answer?.members.map(({ peerUrl }) => peerUrl) ?? []),
+  ];
+  const names = (from: Member, to: Member) => listPeerUrls(from).includes(peerUrlOf(to) ?? '');
+  return cluster.members.some(
+    other => findListing(cluster, other) !== 'unlisted' && (names(member, other) || names(other, member)),
+  );
+}
+
+/** Returns true if the node of a member has nothing that starts etcd, while those of the others do. */
+export function isReset({ members }: Cluster, member: Member): boolean {
+  const node = member.node ?? member.emptyNode;
+  const isBare = node?.isComplete && node.isRunning === false && !node.launcher && node.flags.size === 0;
+  return isBare === true && !member.answer && members.some(other => other.node?.launcher);
+}
+
+/** Returns the members that answer with different data than the majority, or that an alarm accuses of it. */
+export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Divergence> {
+  const list = findMemberList(cluster);
+  if (!list) {
+    return new Map();
+  }
+  const separate = cluster.members.filter(member => member.answer && isSeparate(member.answer, list));
+  const compared = new Map<Member, ComparedData>();
+  for (const member of cluster.members) {
+    const { answer, listed } = member;
+    if (listed && list.members.includes(listed) && !separate.includes(member)) {
+      const isAccused = list.corruptedIds.includes(listed.id);
+      compared.set(member, {
+        hash: answer?.hash,
+        isBehind: answer?.isBehind,
+        isAccused,
+        isLearner: listed.isLearner === true,
+      });
+    }
+  }
+  const voters = list.members.filter(({ isLearner }) => !isLearner).length;
+  return new Map([...findDivergedMembers(compared, voters), ...separate.map(member => [member, 'history'] as const)]);
+}
+
+/**
+ * Returns true if a majority agrees against some members. Without any answer, those whose logs report no difference
+ * count.
+ */
+export function areOutvoted(cluster: Cluster, diverged: readonly Member[]): boolean {
+  const voters = cluster.voters ?? cluster.members;
+  const others = voters.filter(voter => !diverged.includes(voter));
+  if (!cluster.main) {
+    return isMajority(others.length, voters.length);
+  }
+  const found = findDifferentData(cluster);
+  // A member that exits at its start has reported a different hash in its log.
+  const divergences = diverged.map(member => found.get(member) ?? 'hash');
+  const answering = others.flatMap(({ answer }) => (answer ? [{ hash: answer.hash }] : []));
+  return doesMajorityAgree(answering, divergences, voters.length);
+}
+
+/** `--force-new-cluster` splits a cluster, and keeps its ID. */
+export function isSeparate(answer: LiveAnswer, list: LiveAnswer): boolean {
+  return answer.clusterId !== list.clusterId || (answer.members.length === 1 && list.members.length > 1);
+}
+
+/** Returns the members whose hashes say nothing, because they have compacted to a different revision than most. */
+export function listIncomparable({ members }: Cluster): readonly Member[] {
+  const hashed = members.filter(({ answer }) => answer?.hash);
+  const groups = [...groupBy(hashed, ({ answer }) => answer?.hash?.compactRevision).values()];
+  return groups
+    .sort((a, b) => b.length - a.length)
+    .slice(1)
+    .flat();
+}
+
+/** Returns true if the hashes of some members show whether they have the same data. */
+export function areCompared(cluster: Cluster, members: readonly Member[]): boolean {
+  return (
+    members.length === 1 || (members.every(({ answer }) => answer?.hash) && listIncomparable(cluster).length === 0)
+  );
+}

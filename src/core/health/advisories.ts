@@ -1,0 +1,177 @@
+/** The releases of etcd, and the known defects of each. */
+
+/**
+ * The date on which this list was last compared with etcd's changelogs and security advisories. Update it whenever you
+ * check the list, even if you add nothing.
+ */
+export const advisoriesCheckedOn = '2026-12-17';
+
+/** The newest release of each maintained minor release on that date. */
+export const newestReleases: readonly Release[] = [
+  [3, 7, 4],
+  [3, 6, 17],
+  [3, 5, 36],
+];
+
+export interface Advisory {
+  /** The public identifier, or a name of our own if there is none. */
+  readonly id: string;
+  /**
+   * The impact on a cluster that runs such a release today. A bug that requires a rare manual operation, or a flag that
+   * few clusters set, is a `note`: it needs no attention until then. Defragmentation is not a rare operation.
+   */
+  readonly severity: 'note' | 'warning' | 'critical';
+  /**
+   * The first and last affected release of each minor release, such as `3.5.0-3.5.2`; open-ended if there is no fix.
+   */
+  readonly affected: readonly string[];
+  /** Only clusters with authentication enabled are affected. */
+  readonly needsAuthentication?: true;
+  /** Only servers with TLS are affected. */
+  readonly needsTls?: true;
+  /** Only single-member clusters are affected. */
+  readonly needsSingleMember?: true;
+  /** Only clusters with several members are affected. */
+  readonly needsSeveralMembers?: true;
+  /** The line with which it ends a member, for a diagnosis. */
+  readonly ending?: {
+    readonly pattern: RegExp;
+    readonly fixedIn: string;
+    /** Its number in etcd-io/etcd. */
+    readonly issue: number;
+  };
+}
+
+/** The source is etcd's changelog (etcd-io/etcd, CHANGELOG) unless a different one is given. */
+export const advisories: readonly Advisory[] = [
+  // If a process is killed, one member can lose committed transactions (CHANGELOG/README.md).
+  { id: 'dataInconsistency', severity: 'critical', affected: ['3.5.0-3.5.2'] },
+  // etcd-io/etcd#11613
+  { id: 'defragmentationCorruption', severity: 'critical', affected: ['3.4.0-3.4.3'] },
+  // etcd-io/etcd#14685
+  { id: 'defragmentationCrash', severity: 'warning', affected: ['3.5.0-3.5.5'] },
+  // etcd-io/etcd#13348 is the fix.
+  {
+    id: 'removedMemberPanic',
+    severity: 'note',
+    affected: ['3.5.0-3.5.0'],
+    needsSeveralMembers: true,
+    ending: { pattern: /unexpected removal of unknown remote peer/, fixedIn: '3.5.1', issue: 13119 },
+  },
+  // Triggered by a defragmentation while the member applies a snapshot from the leader (etcd-io/etcd#20650).
+  {
+    id: 'defragmentationDuringSnapshot',
+    severity: 'warning',
+    affected: ['3.4.0-3.4.37', '3.5.0-3.5.22', '3.6.0-3.6.4'],
+    needsSeveralMembers: true,
+  },
+  // Also triggered when a lagging member receives a snapshot from the leader (kubernetes/kubernetes#114093,
+  // etcd-io/etcd#14571).
+  {
+    id: 'memberAddInconsistency',
+    severity: 'warning',
+    affected: ['3.4.20-3.4.21', '3.5.5-3.5.5'],
+    needsAuthentication: true,
+  },
+  // etcd-io/etcd#14370
+  {
+    id: 'singleMemberDurability',
+    severity: 'warning',
+    affected: ['3.4.0-3.4.20', '3.5.0-3.5.4'],
+    needsSingleMember: true,
+  },
+  // Fixed in steps: etcd-io/etcd#19557 in 3.5.20, #20793 in 3.5.24, #20967 in 3.5.26. The upgrade guide requires
+  // 3.5.32.
+  { id: 'zombieMembers', severity: 'note', affected: ['3.5.0-3.5.25'] },
+  // Any later restart can fail, not only the promotion (etcd-io/etcd#20387).
+  {
+    id: 'learnerPromotion',
+    severity: 'warning',
+    affected: ['3.6.0-3.6.3'],
+    needsSeveralMembers: true,
+    ending: { pattern: /failed to nodeToMember|too many learner members/, fixedIn: '3.6.4', issue: 20340 },
+  },
+  // Occurs if the member's database is ahead of its write-ahead log, as after a crash (etcd-io/etcd#22646).
+  { id: 'forceNewCluster', severity: 'note', affected: ['3.5.0-3.5.35', '3.6.0-3.6.16', '3.7.0-3.7.3'] },
+  // Several calls do not check permissions (GHSA-q8m4-xhhv-38mg).
+  {
+    id: 'CVE-2026-33413',
+    severity: 'warning',
+    affected: ['3.4.0-3.4.41', '3.5.0-3.5.27', '3.6.0-3.6.8'],
+    needsAuthentication: true,
+  },
+  // Nested transactions do not check permissions (GHSA-rfx7-8w68-q57q).
+  {
+    id: 'CVE-2026-33343',
+    severity: 'warning',
+    affected: ['3.4.0-3.4.41', '3.5.0-3.5.27', '3.6.0-3.6.8'],
+    needsAuthentication: true,
+  },
+  // Puts in transactions return previous values and attach leases without permission (CVE-2026-44283).
+  {
+    id: 'GHSA-x35m-3gp4-4fh5',
+    severity: 'warning',
+    affected: ['3.4.0-3.4.43', '3.5.0-3.5.29', '3.6.0-3.6.10'],
+    needsAuthentication: true,
+  },
+  // Requires --listen-client-http-urls, which exists since 3.5.8.
+  { id: 'GHSA-3wh4-j44w-pg92', severity: 'note', affected: ['3.5.8-3.5.31', '3.6.0-3.6.12'], needsTls: true },
+  // A watch on a permitted key returns all keys after it.
+  {
+    id: 'GHSA-xg4h-6gfc-h4m8',
+    severity: 'warning',
+    affected: ['3.4.0-', '3.5.0-3.5.32', '3.6.0-3.6.13', '3.7.0-3.7.0'],
+    needsAuthentication: true,
+  },
+  // GHSA-6vch-q96h-7gc3
+  {
+    id: 'CVE-2026-73500',
+    severity: 'warning',
+    affected: ['3.4.0-', '3.5.0-3.5.32', '3.6.0-3.6.13', '3.7.0-3.7.0'],
+    needsTls: true,
+  },
+];
+
+export function isAffected(release: Release, { affected }: Advisory): boolean {
+  return affected.some(range => {
+    const [first, last] = range.split('-').map(parseRelease);
+    return (
+      first !== undefined &&
+      release[0] === first[0] &&
+      release[1] === first[1] &&
+      compareReleases(release, first) >= 0 &&
+      (last === undefined || compareReleases(release, last) <= 0)
+    );
+  });
+}
+
+export type Release = readonly [major: number, minor: number, patch: number];
+
+/** Returns undefined if the string is not a version. Ignores everything after a hyphen or a plus sign. */
+export function parseRelease(text: string): Release | undefined {
+  const match = /^v?(\d{1,4})\.(\d{1,4})\.(\d{1,4})(?:[-+].*)?$/.exec(text);
+  return match ? [Number(match[1]), Number(match[2]), Number(match[3])] : undefined;
+}
+
+/** Distributions add suffixes of their own, such as `-k3s1`, to regular releases. */
+export function isPrerelease(version: string): boolean {
+  return /^v?[\d.]+-(alpha|beta|rc|pre)/.test(version);
+}
+
+/**
+ * Returns true for a minor release that came out after this list was checked. Nothing good or bad is known about it.
+ */
+export function isUnknownRelease([major, minor]: Release): boolean {
+  return newestReleases.every(known => compareReleases([major, minor, 0], known) > 0);
+}
+
+export function compareReleases(a: Release, b: Release): number {
+  return a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
+}
+
+/**
+ * The project maintains the current and the previous minor release (https://etcd.io/docs/v3.6/op-guide/versioning/). In
+ * 2026, with 3.7 current, 3.5 still receives fixes (3.5.36 in November); the last release of 3.4 was 3.4.45 in June.
+ */
+export const oldestMaintained: Release = [3, 5, 0];
+export const oldestTolerated: Release = [3, 4, 0];

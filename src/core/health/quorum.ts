@@ -1,0 +1,175 @@
+/** Which members answer, and the quorum and leader that follow from their answers. */
+
+import { EtcdscopeError, isOutage } from '../base/errors';
+import { parseRoute } from '../base/routeName';
+import type { MemberStatus } from '../etcd/memberStatus';
+import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, QuorumFacts } from './healthFacts';
+import { errorOf } from './healthFacts';
+
+/** Returns true for a member that was not asked, because the connection does not lead to its node. */
+export function needsOwnHost({ status }: Pick<MemberFacts, 'status'>): boolean {
+  return status.problem?.code === 'notAsked' && status.problem.facts.reason === 'ownNodeOnly';
+}
+
+/**
+ * Counts the votes and how many more members can fail. Learners have no vote; a member that never started counts as a
+ * voter.
+ */
+export function quorumOf(members: readonly MemberFacts[]): QuorumFacts {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const quorum = Math.floor(voters.length / 2) + 1;
+  const reachable = voters.filter(({ endpoint }) => endpoint !== undefined).length;
+  return {
+    voters: voters.length,
+    learners: members.length - voters.length,
+    quorum,
+    reachable,
+    notAsked: voters.filter(wasNotAsked).length,
+    ...(voters.some(needsOwnHost) && { needsHosts: true }),
+    tolerance: reachable - quorum,
+    isProven: hasProvenQuorum(members),
+  };
+}
+
+/** Returns true if a member served a linearizable read. Only a quorum can agree to that. */
+export function hasProvenQuorum(members: readonly MemberFacts[]): boolean {
+  return members.some(({ linearizableRead }) => linearizableRead.value !== undefined);
+}
+
+/**
+ * Returns true for a member that has started but was not asked, because none of its addresses is an endpoint of the
+ * connection or safe to contact. It may be healthy.
+ */
+export function wasNotAsked({ isStarted, endpoint, status }: MemberFacts): boolean {
+  return isStarted && endpoint === undefined && status.problem?.code === 'notAsked';
+}
+
+/** Returns why a member that does not answer is an obstacle. */
+export function classifyAbsence(member: MemberFacts): 'memberOnOwnNode' | 'memberNotAsked' | 'memberUnreachable' {
+  if (needsOwnHost(member)) {
+    return 'memberOnOwnNode';
+  }
+  return wasNotAsked(member) ? 'memberNotAsked' : 'memberUnreachable';
+}
+
+/** Returns true for a member that does not answer, unless it {@link wasNotAsked}. */
+export function isDown(member: MemberFacts): boolean {
+  return member.endpoint === undefined && !wasNotAsked(member);
+}
+
+export function hasAlarm({ members }: ClusterFacts, type: AlarmType): boolean {
+  return members.some(({ alarms }) => alarms.some(alarm => alarm.type === type));
+}
+
+/** Returns the highest value in the statuses of the members; 0n if none has reported one. */
+export function highestOf(members: readonly MemberFacts[], numberOf: (status: MemberStatus) => bigint): bigint {
+  const numbers = members.map(({ status }) => (status.value ? numberOf(status.value) : 0n));
+  return numbers.reduce((highest, next) => (next > highest ? next : highest), 0n);
+}
+
+/**
+ * Returns true if a call cannot be sent to each member, because the connection leads through a proxy or a load
+ * balancer.
+ */
+export function hasSharedEndpoint({ members }: Pick<ClusterFacts, 'members'>): boolean {
+  return members.some(({ isEndpointShared }) => isEndpointShared);
+}
+
+/**
+ * Returns the endpoints of the connection that belong to no member. While a member is missing, one of them can be its
+ * address, so there are none then.
+ */
+export function unusedEndpoints({ memberList, members, unmatchedEndpoints }: ClusterFacts): readonly EndpointFacts[] {
+  const isComplete =
+    memberList.value && members.every(({ isStarted, endpoint }) => !isStarted || endpoint !== undefined);
+  return isComplete ? unmatchedEndpoints : [];
+}
+
+/** Returns the ssh hosts of which every route is one of the {@link unusedEndpoints}. */
+export function findUnusedHosts(facts: ClusterFacts): readonly string[] {
+  const unused = new Set(unusedEndpoints(facts).map(({ url }) => url));
+  const used = new Set(facts.configuredEndpoints.filter(url => !unused.has(url)).map(url => parseRoute(url).via));
+  return [...new Set([...unused].flatMap(url => parseRoute(url).via ?? []))].filter(host => !used.has(host));
+}
+
+/** Returns the leader that most members report; if several are tied, the one with the highest term. */
+export function leaderOf(members: readonly Pick<MemberFacts, 'status'>[]): bigint | undefined {
+  const named = new Map<bigint, { count: number; term: bigint }>();
+  for (const { status } of members) {
+    if (status.value && status.value.leader !== 0n) {
+      const { leader, raftTerm } = status.value;
+      const before = named.get(leader) ?? { count: 0, term: 0n };
+      named.set(leader, { count: before.count + 1, term: raftTerm > before.term ? raftTerm : before.term });
+    }
+  }
+  const [first] = [...named].sort(([, a], [, b]) => b.count - a.count || Number(b.term - a.term));
+  return first?.[0];
+}
+
+/** Whether a cluster is reachable and has a quorum. */
+export interface ClusterCondition {
+  /**
+   * Why writes and linearizable reads are blocked; absent if they are not. `cluster.noLeader` has the facts `reachable`
+   * and `voters`, the numbers of voting members, and `unreachable`, the names of the unreachable ones.
+   */
+  readonly outage?: EtcdscopeError;
+  /**
+   * `cluster.corrupt` or `cluster.noSpace` while an alarm is active: then writes are refused, although there is a
+   * quorum.
+   */
+  readonly alarm?: EtcdscopeError;
+  /** Names of the members that were asked and did not answer. */
+  readonly unreachable: readonly string[];
+}
+
+const maxMembersNamed = 10;
+
+export function conditionOf(facts: ClusterFacts): ClusterCondition {
+  const unreachable = facts.members.filter(isDown).map(nameOf).sort();
+  const outage = outageOf(facts, unreachable.slice(0, maxMembersNamed).join(', '));
+  const alarm = alarmOf(facts);
+  return { unreachable, ...(outage && { outage }), ...(alarm && { alarm }) };
+}
+
+function alarmOf(facts: ClusterFacts): EtcdscopeError | undefined {
+  if (hasAlarm(facts, 'CORRUPT')) {
+    return new EtcdscopeError('cluster.corrupt');
+  }
+  return hasAlarm(facts, 'NOSPACE') ? new EtcdscopeError('cluster.noSpace') : undefined;
+}
+
+function outageOf({ members, memberList, quorum }: ClusterFacts, unreachable: string): EtcdscopeError | undefined {
+  const reached = members.filter(({ endpoint }) => endpoint !== undefined);
+  if (reached.length === 0) {
+    return errorOf(memberList.problem ?? members.find(({ status }) => status.problem)?.status.problem);
+  }
+  if (hasProvenQuorum(reached)) {
+    return undefined;
+  }
+  const outage = reached.map(({ linearizableRead }) => errorOf(linearizableRead.problem)).find(isOutage);
+  const isQuorumLost =
+    quorum && (outage?.code === 'cluster.noLeader' || quorum.reachable + quorum.notAsked < quorum.quorum);
+  if (!outage || !isQuorumLost) {
+    return outage;
+  }
+  const { reachable, voters } = quorum;
+  const { endpoint } = outage.facts;
+  return new EtcdscopeError('cluster.noLeader', { endpoint, reachable, voters, ...(unreachable && { unreachable }) });
+}
+
+function nameOf({ name, clientUrls, peerUrls }: MemberFacts): string {
+  return name || clientUrls[0] || peerUrls[0] || '?';
+}
+
+/**
+ * Returns the members that work although no other member can connect to them, as after their IP address has changed.
+ * They get the writes over the connections that they open themselves, but a snapshot is sent to their peer URL
+ * (etcd-io/etcd, server/etcdserver/api/rafthttp).
+ */
+export function unreachedPeers(members: readonly MemberFacts[]): readonly MemberFacts[] {
+  const working = members.filter(({ linearizableRead }) => linearizableRead.value !== undefined);
+  return working.filter(({ id, status }) => {
+    const others = working.filter(other => other.id !== id && other.status.value?.leader === status.value?.leader);
+    return others.length > 0 && others.every(({ metrics }) => metrics.value?.activePeers?.includes(id) === false);
+  });
+}

@@ -1,0 +1,85 @@
+import { latin1FromBytes } from '../base/bytes';
+import { batchesOf } from '../base/collections';
+import { yieldIfDue } from '../base/eventLoop';
+import type { KeyDifference } from '../keyspace/compareKeyspaces';
+import { compareKeyspaces } from '../keyspace/compareKeyspaces';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { maxKeyBytesTogether } from '../keyspace/keyspaceReader';
+import { currentRevision, readPastKeys } from '../keyspace/readKey';
+import type { WriteHistory } from '../keyspace/writeHistory';
+import { prefixesOfBoth } from '../kubernetes/registryObjects';
+import { describeRegistryKey } from '../kubernetes/registryPath';
+
+const maxDifferences = 100_000;
+/** The maximum total size of the differing keys, in bytes. */
+const maxKeyBytes = 32 * 1024 * 1024;
+/** Batches are small, because each key can have two values of more than a megabyte. */
+const together = {
+  maxItems: 16,
+  maxSize: maxKeyBytesTogether,
+  sizeOf: ({ key }: Pick<KeyDifference, 'key'>) => key.length,
+};
+
+/**
+ * The order in which differences are processed. They have no times, so likely causes come before their effects. `*` is
+ * any other resource.
+ */
+const order =
+  'namespaces customresourcedefinitions nodes * deployments statefulsets daemonsets replicasets jobs pods endpointslices events'.split(
+    ' ',
+  );
+
+/**
+ * Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the
+ * later one.
+ */
+export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader): WriteHistory {
+  const etcdPrefixes = prefixesOfBoth(earlier, later);
+  let until = 0n;
+  return {
+    isDifference: true,
+    etcdPrefixes,
+    // The revision of a write can be compacted, but its value is still that of the later state.
+    range: (request, options) => later.range({ ...request, revision: until }, options),
+    ranges: (requests, options) => later.ranges(requests, options),
+    readWrites: async ({ prefix, signal, progress, ...asked }, take) => {
+      const since = asked.since ?? (await currentRevision(earlier, { signal }));
+      until = asked.until ?? (await currentRevision(later, { signal }));
+      const found: (KeyDifference & { readonly rank: number; readonly revision: bigint })[] = [];
+      let bytes = 0;
+      const isFull = () => found.length >= maxDifferences || bytes > maxKeyBytes;
+      for await (const difference of compareKeyspaces(earlier, later, {
+        ...{ prefix, leftRevision: since, rightRevision: until, signal },
+        onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
+      })) {
+        const { key, right } = difference;
+        const rank = order.indexOf(describeRegistryKey(key, etcdPrefixes)?.resource ?? '*');
+        const revision = right?.modRevision ?? until;
+        found.push({ ...difference, key: new Uint8Array(key), rank: rank < 0 ? order.indexOf('*') : rank, revision });
+        bytes += key.length;
+        if (isFull()) {
+          break;
+        }
+      }
+      // A deletion has no revision here, and a Pod is deleted before it is replaced.
+      const placeOf = ({ rank, right }: (typeof found)[number]) =>
+        order[rank] === 'pods' && !right ? rank - 0.5 : rank;
+      found.sort((a, b) => placeOf(a) - placeOf(b) || Number(a.revision - b.revision));
+      for (const batch of batchesOf<(typeof found)[number]>(found, together)) {
+        const read = async (reader: KeyspaceReader, revision: bigint) => {
+          const keys = batch.map(({ key }) => ({ key, revision }));
+          return (await readPastKeys(reader, keys, { signal })).map(each => (each === 'compacted' ? undefined : each));
+        };
+        const [left, right] = await Promise.all([read(earlier, since), read(later, until)]);
+        for (const [at, { key, kind, revision }] of batch.entries()) {
+          const lease = () => (right[at] ?? left[at])?.lease ?? 0n;
+          const before = () => left[at]?.value;
+          const value = () => right[at]?.value;
+          take({ key, id: latin1FromBytes(key), revision, action: kind, lease, value, before });
+        }
+        await yieldIfDue();
+      }
+      return { since, until, gap: isFull() ? 'limit' : undefined };
+    },
+  };
+}

@@ -1,0 +1,86 @@
+/** The releases of Kubernetes, and the API versions that each has removed. */
+
+import { EtcdscopeError } from '../base/errors';
+import type { StoredType } from './internal/versions/storedType';
+import { newestRelease, removedVersions } from './removedVersions.generated';
+
+/** The end of an API version, in minor releases of Kubernetes: 22 stands for 1.22. */
+interface End {
+  /** The first release that no longer serves it. */
+  readonly removedIn: number;
+  /** The first release that can no longer read its objects from etcd; absent if all known ones can. */
+  readonly unreadableIn?: number;
+  readonly replacement?: string;
+}
+
+const ends: ReadonlyMap<string, End> = new Map(
+  removedVersions
+    .trim()
+    .split('\n')
+    .flatMap(line => {
+      const [apiVersion, removed, unreadable, replacement, kinds = ''] = line.split(' ');
+      const end = {
+        removedIn: Number(removed),
+        ...(unreadable !== '-' && { unreadableIn: Number(unreadable) }),
+        ...(replacement !== '-' && { replacement }),
+      };
+      return kinds.split(',').map((kind): [string, End] => [`${apiVersion} ${kind}`, end]);
+    }),
+);
+
+/** The releases of Kubernetes that can be a target, newest first. The API version of every object is known for them. */
+export const knownReleases: readonly string[] = Array.from({ length: newestRelease - 15 }, (_, index) =>
+  releaseText(newestRelease - index),
+);
+
+/**
+ * Returns the minor release in `1.31`, `v1.31` or `v1.31.4+k3s1`.
+ * @throws EtcdscopeError `configuration.invalid` for everything else.
+ */
+export function minorRelease(text: string): number {
+  const minor = /^v?1\.(\d{1,3})(?![\d])/.exec(text)?.[1];
+  if (minor === undefined) {
+    throw new EtcdscopeError('configuration.invalid', { reason: 'kubernetesRelease', release: text });
+  }
+  return Number(minor);
+}
+
+/** What a release does with an API version that it no longer has. */
+export interface Removal {
+  /** The release that no longer serves the version, such as `1.22`. */
+  readonly removedIn: string;
+  /**
+   * The first release whose API server can no longer read such objects from etcd, if it is not later than the target.
+   */
+  readonly unreadableIn?: string;
+  /** The API version that the target release serves instead; absent if there is none. */
+  readonly replacement?: string;
+}
+
+/**
+ * Returns undefined if the release still serves the API version, as far as is known. Custom resources are never in the
+ * table.
+ */
+export function removalOf(type: StoredType, release: number): Removal | undefined {
+  const end = ends.get(`${type.apiVersion} ${type.kind}`);
+  if (end === undefined || end.removedIn > release) {
+    return undefined;
+  }
+  const { removedIn, unreadableIn } = end;
+  const replacement = replacementIn(type.kind, end, release);
+  return {
+    removedIn: releaseText(removedIn),
+    ...(unreadableIn !== undefined && unreadableIn <= release && { unreadableIn: releaseText(unreadableIn) }),
+    ...(replacement !== undefined && { replacement }),
+  };
+}
+
+/** Follows replacements that were removed themselves. */
+function replacementIn(kind: string, { replacement }: End, release: number): string | undefined {
+  const next = replacement === undefined ? undefined : ends.get(`${replacement} ${kind}`);
+  return next && next.removedIn <= release ? replacementIn(kind, next, release) : replacement;
+}
+
+function releaseText(minor: number): string {
+  return `1.${minor}`;
+}

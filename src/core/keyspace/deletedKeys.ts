@@ -1,0 +1,97 @@
+/** Finds the keys that were deleted. */
+
+import { emptyBytes } from '../base/bytes';
+import { batchesOf } from '../base/collections';
+import { throwIfAborted } from '../base/errors';
+import type { KeyRange } from '../base/keyRange';
+import { nextKey } from '../base/keyRange';
+import type { CallOptions } from '../base/keyValue';
+import type { CompareOptions, KeyDifference } from './compareKeyspaces';
+import { compareKeyspaces, differenceOf } from './compareKeyspaces';
+import type { KeyspaceReader } from './keyspaceReader';
+import { keysTogether } from './keyspaceReader';
+import { readPastKeys } from './readKey';
+
+/** The last deletion of a key. The key can exist again. */
+export interface Deletion {
+  readonly key: Uint8Array;
+  readonly revision: bigint;
+  /** True if the key had a lease, with which it may have expired. Absent if the source does not say. */
+  readonly hadLease?: boolean;
+  /** True if the revision is an estimate, as in `KeyValue`. */
+  readonly isLikely?: boolean;
+  /** True if no file has the last value. */
+  readonly isValueMissing?: boolean;
+}
+
+export interface Deletions {
+  /** In key order. */
+  readonly deletions: readonly Deletion[];
+  /** The first revision that was searched. */
+  readonly since: bigint;
+  /** The current revision of the store. */
+  readonly revision: bigint;
+  /** False if deletions can be missing, because the server did not confirm that it has sent all. */
+  readonly isComplete: boolean;
+  /** The maximum number of deletions, if there can be more: these are the last ones. */
+  readonly limit?: number;
+}
+
+export interface DeletionsOptions extends CallOptions {
+  /** The parts of the prefix that the user can read; absent if that is all of it. A file has no such limits. */
+  readonly parts?: readonly KeyRange[] | undefined;
+}
+
+/** A key that does not exist. The left side is its last state. */
+export interface DeletedKey extends KeyDifference {
+  /** The revision before the deletion, at which the last value can be read. */
+  readonly leftRevision: bigint;
+  /** True if it was deleted after the end of a file: other writes may have come before that. */
+  readonly isAfterEnd?: boolean;
+  /** True if only unused parts of a file have it: later values can be missing. */
+  readonly isRemnant?: boolean;
+}
+
+export interface DeletedKeysOptions extends CallOptions {
+  /**
+   * The keyspace in which the keys are missing, if it is not that of the deletions: the cluster to which a file
+   * belongs.
+   */
+  readonly current?: KeyspaceReader;
+}
+
+/** Yields the keys that were deleted and do not exist now, in key order. */
+export async function* deletedKeys(
+  reader: KeyspaceReader,
+  deletions: readonly Deletion[],
+  { signal, current: now = reader }: DeletedKeysOptions = {},
+): AsyncGenerator<DeletedKey, void, undefined> {
+  for (const part of batchesOf(deletions, keysTogether)) {
+    throwIfAborted(signal);
+    const requests = part.map(({ key }) => ({ key, countOnly: true }));
+    // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.
+    const counts = await Promise.all([...new Set([reader, now])].map(each => each.ranges(requests, { signal })));
+    const missing = part.filter((_, index) => counts.every(results => results[index]?.count === 0));
+    const before = missing.map(({ key, revision }) => ({ key, revision: revision - 1n }));
+    for (const [index, left] of (await readPastKeys(reader, before, { signal, keysOnly: true })).entries()) {
+      const difference = left === 'compacted' ? undefined : differenceOf(left, undefined);
+      if (difference) {
+        yield { ...difference, leftRevision: before[index]?.revision ?? 0n };
+      }
+    }
+  }
+}
+
+/** Yields the keys that exist at the end of a file, but no longer in its cluster, in key order. */
+export async function* keysDeletedLater(
+  file: KeyspaceReader,
+  cluster: KeyspaceReader,
+  options: Pick<CompareOptions, 'prefix' | 'signal' | 'onProgress'> = {},
+): AsyncGenerator<DeletedKey, void, undefined> {
+  const { revision } = await file.range({ key: nextKey(emptyBytes), countOnly: true }, options);
+  for await (const difference of compareKeyspaces(file, cluster, { ...options, keysOnly: true })) {
+    if (difference.kind === 'deleted') {
+      yield { ...difference, leftRevision: revision, isAfterEnd: true };
+    }
+  }
+}

@@ -1,0 +1,131 @@
+/** Reads only some spans of a keyspace. */
+
+import { compareBytes, equalBytes } from '../base/bytes';
+import { EtcdscopeError } from '../base/errors';
+import type { KeyRange } from '../base/keyRange';
+import { nextKey } from '../base/keyRange';
+import type { CallOptions, RangeRequest, RangeResult } from '../base/keyValue';
+import type { KeyspaceReader } from './keyspaceReader';
+import { maxRangesTogether } from './keyspaceReader';
+import type { Span } from './spans';
+import { isBelow, reaches } from './spans';
+
+/**
+ * Returns a reader that sees only some parts of a keyspace, for a source that refuses a whole range because of one key.
+ * Single keys are passed on to the source unchanged, so it can refuse them.
+ * @param parts At least one part; disjoint and in key order, see {@link unitedSpans}.
+ */
+export function limitedReader(source: KeyspaceReader, parts: readonly Span[]): KeyspaceReader {
+  const ranges: KeyspaceReader['ranges'] = async (requests, options) => {
+    const pieces = requests.map(request => piecesOf(request, parts));
+    // The counts of several pieces determine which of them to read.
+    const asked = pieces.flatMap(own => (own.length > 1 ? own.map(piece => ({ ...piece, countOnly: true })) : own));
+    // The result must have a revision even if there is nothing to read.
+    const first: RangeRequest = { ...(parts[0] as Span), countOnly: true, revision: requests[0]?.revision };
+    const results = await readTogether(source, asked.length > 0 ? asked : [first], options);
+    const revision = results[0]?.revision ?? 0n;
+    const answers: RangeResult[] = [];
+    let at = 0;
+    for (const [index, own] of pieces.entries()) {
+      const found = results.slice(at, at + own.length);
+      at += own.length;
+      const [only] = found;
+      answers.push(
+        own.length === 1 && only
+          ? only
+          : await join(source, { request: requests[index] as RangeRequest, pieces: own, found, revision }, options),
+      );
+    }
+    return answers;
+  };
+  return {
+    etcdPrefixes: source.etcdPrefixes,
+    ranges,
+    range: async (request, options) => (await ranges([request], options))[0] as RangeResult,
+  };
+}
+
+/** Merges ranges into disjoint spans, in key order. */
+export function unitedSpans(ranges: readonly KeyRange[]): readonly Span[] {
+  const spans = ranges.map(({ key, rangeEnd = nextKey(key) }): Span => ({ key, rangeEnd }));
+  const united: Span[] = [];
+  for (const span of spans.sort((a, b) => compareBytes(a.key, b.key))) {
+    const last = united.at(-1);
+    if (last === undefined || !(isBelow(span.key, last.rangeEnd) || equalBytes(span.key, last.rangeEnd))) {
+      united.push(span);
+    } else if (!reaches(last.rangeEnd, span.rangeEnd)) {
+      united[united.length - 1] = { key: last.key, rangeEnd: span.rangeEnd };
+    }
+  }
+  return united;
+}
+
+/** Returns the intersections of the parts with a range. */
+export function clippedTo(parts: readonly Span[], { key, rangeEnd }: Span): readonly Span[] {
+  return parts
+    .filter(part => isBelow(part.key, rangeEnd) && isBelow(key, part.rangeEnd))
+    .map(part => ({
+      key: compareBytes(part.key, key) > 0 ? part.key : key,
+      rangeEnd: reaches(part.rangeEnd, rangeEnd) ? rangeEnd : part.rangeEnd,
+    }));
+}
+
+/** Splits a request into one for each part that it overlaps. */
+function piecesOf(request: RangeRequest, parts: readonly Span[]): readonly RangeRequest[] {
+  const { key, rangeEnd } = request;
+  if (rangeEnd === undefined) {
+    return [request];
+  }
+  return clippedTo(parts, { key, rangeEnd }).map(part => ({ ...request, ...part }));
+}
+
+interface CutRequest {
+  readonly request: RangeRequest;
+  readonly pieces: readonly RangeRequest[];
+  /** The counts of the pieces. */
+  readonly found: readonly RangeResult[];
+  readonly revision: bigint;
+}
+
+/** Combines the results of the pieces into the result of the request. */
+async function join(
+  source: KeyspaceReader,
+  { request, pieces, found, revision }: CutRequest,
+  options?: CallOptions,
+): Promise<RangeResult> {
+  const count = found.reduce((sum, result) => sum + result.count, 0);
+  let left = request.countOnly ? 0 : request.limit || count;
+  const reads: RangeRequest[] = [];
+  for (const [index, piece] of pieces.entries()) {
+    const limit = Math.min(left, found[index]?.count ?? 0);
+    if (limit > 0) {
+      reads.push({ ...piece, limit, revision: request.revision ?? revision });
+      left -= limit;
+    }
+  }
+  const keyValues = (await readTogether(source, reads, options)).flatMap(result => result.keyValues);
+  return { keyValues, count, revision, more: !request.countOnly && keyValues.length < count };
+}
+
+/** Reads any number of ranges in as few calls as possible, all at the revision of the first. */
+export async function readTogether(
+  source: KeyspaceReader,
+  requests: readonly RangeRequest[],
+  options?: CallOptions,
+): Promise<readonly RangeResult[]> {
+  const results: RangeResult[] = [];
+  while (results.length < requests.length) {
+    const revision = results[0]?.revision;
+    const together = requests
+      .slice(results.length, results.length + maxRangesTogether)
+      .map(request => ({ ...request, revision: request.revision ?? revision }));
+    const [only] = together;
+    const read =
+      together.length === 1 && only ? [await source.range(only, options)] : await source.ranges(together, options);
+    if (read.length !== together.length) {
+      throw new EtcdscopeError('call.failed', { reason: 'wrong number of answers', asked: together.length });
+    }
+    results.push(...read);
+  }
+  return results;
+}

@@ -1,0 +1,161 @@
+/**
+ * Compares and cuts spans, which are ranges of keys. All functions here are pure.
+ *
+ * A span is cut into disjoint pieces, so that one transaction returns which pieces have keys, how many, and the first
+ * key of each. For every count, the server walks its index over the whole range (0.22 µs per key, measured on etcd
+ * 3.6), so pieces must not overlap.
+ */
+import { compareBytes, concatBytes, equalBytes } from '../base/bytes';
+import { firstNotBefore } from '../base/collections';
+import type { KeyRange } from '../base/keyRange';
+import { endOfKeyspace, prefixEnd } from '../base/keyRange';
+import { maxRangesTogether } from './keyspaceReader';
+
+/** The half-open range [key, rangeEnd). It has no upper bound if `rangeEnd` is {@link endOfKeyspace}. */
+export type Span = Required<KeyRange>;
+
+/** The `count` keys from `first`, which exists, up to `rangeEnd`. */
+export interface CountedSpan {
+  readonly first: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+  readonly count: number;
+}
+
+/**
+ * The maximum number of prefixes of a first key to cut at. Together with the up to 98 boundaries of
+ * {@link fanBoundaries} and the ends of the range, this stays within the 128 operations of a transaction.
+ */
+const maxSteps = 28;
+
+/**
+ * From this number of keys on, an index walk of about 5 ms, it is cheaper to find all branches at once than one after
+ * another: the about 70 additional operations, most of them for pieces without keys, cost the server about as much.
+ */
+const fanFrom = 20_000;
+
+/** The digits, the capital letters and the small letters of ASCII. */
+const kinds = [
+  [0x30, 0x39],
+  [0x41, 0x5a],
+  [0x61, 0x7a],
+] as const;
+
+/** Returns true if `key` is below the end of a range. */
+export function isBelow(key: Uint8Array, rangeEnd: Uint8Array): boolean {
+  return equalBytes(rangeEnd, endOfKeyspace) || compareBytes(key, rangeEnd) < 0;
+}
+
+/** Returns true if a range contains a key. A range without an end contains only its first key. */
+export function isInRange(key: Uint8Array, range: KeyRange): boolean {
+  return range.rangeEnd === undefined
+    ? equalBytes(key, range.key)
+    : compareBytes(key, range.key) >= 0 && isBelow(key, range.rangeEnd);
+}
+
+/** Returns true if a range that ends at `end` ends at or after one that ends at `rangeEnd`. */
+export function reaches(end: Uint8Array, rangeEnd: Uint8Array): boolean {
+  return equalBytes(end, endOfKeyspace) || !isBelow(end, rangeEnd);
+}
+
+/** Cuts a range at those of the ascending `boundaries` that are inside it. */
+export function cutSpan(span: Span, boundaries: Iterable<Uint8Array>): Span[] {
+  const pieces: Span[] = [];
+  let { key } = span;
+  for (const boundary of boundaries) {
+    // `endOfKeyspace` is smaller than any key, so it is never used as a boundary.
+    if (compareBytes(boundary, key) > 0 && isBelow(boundary, span.rangeEnd)) {
+      pieces.push({ key, rangeEnd: boundary });
+      key = boundary;
+    }
+  }
+  pieces.push({ key, rangeEnd: span.rangeEnd });
+  return pieces;
+}
+
+/**
+ * Yields `prefix` followed by each possible next byte, in ascending order. Printable ASCII is cut at each byte and the
+ * bytes around it into four groups, so that all pieces fit into one transaction.
+ */
+export function* fanBoundaries(prefix: Uint8Array): Generator<Uint8Array> {
+  for (let byte = 0x20; byte <= 0x7f; byte++) {
+    yield concatBytes(prefix, Uint8Array.of(byte));
+  }
+  // Lead bytes of UTF-8 sequences of two bytes, and of three (The Unicode Standard, table 3-7).
+  yield concatBytes(prefix, Uint8Array.of(0xc2));
+  yield concatBytes(prefix, Uint8Array.of(0xe0));
+}
+
+/**
+ * Cuts the rest of `span` after its first child, which ends at `childEnd`. The cuts are at the ends of the prefixes of
+ * the first key, from the longest down to the prefix that the whole span shares. A large span is also cut at each byte
+ * that can follow this shared prefix. Returns at most 128 pieces, and never cuts a child of a level.
+ */
+export function cutAfterFirst(span: CountedSpan, childEnd: Uint8Array): Span[] {
+  const shared = sharedPrefixLength(span);
+  const boundaries: Uint8Array[] = [];
+  for (let length = Math.min(span.first.length, shared + maxSteps); length > shared; length--) {
+    boundaries.push(prefixEnd(span.first.subarray(0, length)));
+  }
+  if (span.count >= fanFrom) {
+    boundaries.push(...fanBoundaries(span.first.subarray(0, shared)));
+  }
+  return cutSpan({ key: childEnd, rangeEnd: span.rangeEnd }, boundaries);
+}
+
+/**
+ * Cuts as {@link cutAfterFirst}, and a large span also where a name can differ from the first one in a letter or a
+ * digit. Names that begin alike then get a piece each, so that the server does not walk their keys again to separate
+ * them. Returns at most 128 pieces, and never cuts a child of a level.
+ */
+export function cutBetweenNames(span: CountedSpan, childEnd: Uint8Array): Span[] {
+  const pieces = cutAfterFirst(span, childEnd);
+  if (span.count < fanFrom) {
+    return pieces;
+  }
+  const boundaries = pieces.map(({ key }) => key);
+  const shared = sharedPrefixLength(span);
+  for (let length = shared + 1; length < Math.min(childEnd.length, shared + maxSteps); length++) {
+    const start = span.first.subarray(0, length);
+    const own = span.first[length] ?? 0;
+    // `cutAfterFirst` has cut at the next byte.
+    for (let byte = own + 2; byte <= lastOfKind(own) && boundaries.length < maxRangesTogether; byte++) {
+      boundaries.push(concatBytes(start, Uint8Array.of(byte)));
+    }
+  }
+  return cutSpan({ key: childEnd, rangeEnd: span.rangeEnd }, boundaries.sort(compareBytes));
+}
+
+/** Returns `9` for a digit, `Z` or `z` for a letter, and any other byte as it is. */
+function lastOfKind(byte: number): number {
+  return kinds.find(([first, last]) => first <= byte && byte <= last)?.[1] ?? byte;
+}
+
+/**
+ * Returns the number of bytes that all keys of the span have in common at the beginning, as far as the end of the span
+ * shows it. A key can have a megabyte, so this compares each byte only once.
+ */
+export function sharedPrefixLength({ first, rangeEnd }: Pick<CountedSpan, 'first' | 'rangeEnd'>): number {
+  let length = 0;
+  if (!equalBytes(rangeEnd, endOfKeyspace)) {
+    while (length < first.length && first[length] === rangeEnd[length]) {
+      length++;
+    }
+    // The range of a prefix ends at the prefix with its last byte incremented.
+    const isEndOfPrefix = rangeEnd.length === length + 1 && (first[length] ?? 0xff) + 1 === rangeEnd[length];
+    if (!isEndOfPrefix) {
+      return length;
+    }
+    length++;
+  }
+  // A prefix has the same range end if bytes of 0xff are appended to it.
+  while (first[length] === 0xff) {
+    length++;
+  }
+  return length;
+}
+
+/** @param spans Disjoint, and in key order. */
+export function isInSpans(key: Uint8Array, spans: readonly Span[]): boolean {
+  const span = spans[firstNotBefore(index => !isBelow(key, (spans[index] as Span).rangeEnd), spans.length)];
+  return span !== undefined && compareBytes(span.key, key) <= 0;
+}
