@@ -3,7 +3,7 @@
 import { bytesFromText } from '../core/base/bytes';
 import { prefixRange } from '../core/base/keyRange';
 import type { CallOptions } from '../core/base/keyValue';
-import { keepingBytes, usesPowerShell } from '../core/base/localShell';
+import { usesPowerShell, withBinaryPipes } from '../core/base/localShell';
 import { shellWord } from '../core/base/shellQuoting';
 import type { EtcdReader } from '../core/etcd/etcdReader';
 import { collectMembers } from '../core/health/collectMembers';
@@ -64,13 +64,13 @@ export function copyCommand(
   if (host === undefined && layout?.reachNode) {
     // No shell on the node removes the quotes that cmd passes on.
     const excluded = usesPowerShell() ? '*.tmp' : "'*.tmp'";
-    return keepingBytes(`${layout.reachNode(target)} ${pack(excluded)} > member.tgz`);
+    return withBinaryPipes(`${layout.reachNode(target)} ${pack(excluded)} > member.tgz`);
   }
   const destination = host === undefined ? target : `ssh://${host}`;
   const remote = `sudo ${pack("'*.tmp'")}`;
   // ssh joins its arguments, so cmd needs no quotes. Neither does the host, whose grammar has nothing that cmd
   // interprets.
   return usesPowerShell()
-    ? keepingBytes(`ssh ${destination} ${remote} > member.tgz`)
+    ? withBinaryPipes(`ssh ${destination} ${remote} > member.tgz`)
     : `ssh ${shellWord(destination)} "${remote}" > member.tgz`;
 }

@@ -6,7 +6,7 @@
 import { emptyBytes } from '../core/base/bytes';
 import { prefixRange } from '../core/base/keyRange';
 import { isIncompleteAt } from '../core/keyspace/keyspaceReader';
-import { isInRange, reaches } from '../core/keyspace/spans';
+import { isInRange, reachesRangeEnd } from '../core/keyspace/spans';
 import { type BackupChain, listLeftOut } from '../core/snapshot/rebuildAccount';
 import type { Corruption, Source } from './source';
 
@@ -84,5 +84,5 @@ export function isCorruptedSnapshot(source: Source): boolean {
 export function isPartlyReadable(source: Source | undefined, prefix: Uint8Array = emptyBytes): boolean {
   const parts = source?.readable?.knownParts;
   const { key, rangeEnd } = prefixRange(prefix);
-  return parts !== undefined && !parts.some(part => isInRange(key, part) && reaches(part.rangeEnd, rangeEnd));
+  return parts !== undefined && !parts.some(part => isInRange(key, part) && reachesRangeEnd(part.rangeEnd, rangeEnd));
 }

@@ -17,7 +17,7 @@ import type { Source } from '../capabilities/source';
 import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
 import { withProtectedOutputs } from '../core/base/protectedOutputs';
-import { isElsewhere, pipeName } from '../core/base/remotePath';
+import { isRemoteOrPipe, stdinPath } from '../core/base/remotePath';
 import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/writeYaml';
 import type { Button } from '../report/buttons';
@@ -233,7 +233,7 @@ function parsed({ type, takesPipe }: InputField, value: unknown): unknown {
     case 'json':
       return tryParseJson(text);
     case 'file':
-      return text === pipeName && takesPipe ? text : resolve(text);
+      return text === stdinPath && takesPipe ? text : resolve(text);
     case 'source':
       return text;
     default:
@@ -275,7 +275,7 @@ async function run(capability: AnyCapability, invocation: Invocation): Promise<n
     return answer(capability, await openNamedBackups(files, session), input, invocation);
   }
   const paths = [...files, ...(session.options.snapshot ?? [])];
-  if (capability.requiresLocalFile && paths.some(isElsewhere)) {
+  if (capability.requiresLocalFile && paths.some(isRemoteOrPipe)) {
     throw new UsageError(
       'The steps of a plan read the backup later. Save it as a file on this machine first, or use etcdscope repair --from.',
     );

@@ -4,7 +4,7 @@ import type { RunContext } from '../capabilities/capability';
 import { decrypting } from '../capabilities/encryption/shared/decrypting';
 import { throwUnless } from '../core/base/errors';
 import { readRegularFile } from '../core/base/regularFile';
-import { pipeName } from '../core/base/remotePath';
+import { stdinPath } from '../core/base/remotePath';
 import { exitCodes, type Session } from './session';
 import { UsageError } from './terminal';
 
@@ -36,12 +36,12 @@ export function defineDecode(program: Command, session: Session): void {
       new Option('-o, --output <format>', 'The format of the output.').choices(['yaml', 'json']).default('yaml'),
     )
     .option('--show-managed-fields', 'Includes metadata.managedFields.')
-    .action((file: string | undefined, options: DecodeOptions) => decode(file ?? pipeName, options, session));
+    .action((file: string | undefined, options: DecodeOptions) => decode(file ?? stdinPath, options, session));
 }
 
 async function decode(file: string, { output, showManagedFields }: DecodeOptions, session: Session): Promise<void> {
   const { terminal, signal } = session;
-  const input = file === pipeName ? await terminal.readPipe(maxBytes, signal) : await readRegularFile(file, maxBytes);
+  const input = file === stdinPath ? await terminal.readPipe(maxBytes, signal) : await readRegularFile(file, maxBytes);
   if (!input?.length) {
     throw new UsageError('There is no value. Name a file, or use a pipe: etcdctl get KEY | etcdscope decode');
   }

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { BackupSource } from '../capabilities/backups/check/backupAccess';
 import type { ClusterSource } from '../capabilities/source';
 import { throwIfUnexpected } from '../core/base/errors';
-import { pipeName } from '../core/base/remotePath';
+import { stdinPath } from '../core/base/remotePath';
 import { readUser } from '../sources/etcdctl/givenSettings';
 import { passwordFor, readGiven } from './etcdctlOptions';
 import type { Session } from './session';
@@ -39,7 +39,7 @@ export async function openNamedBackups(
   return {
     locations,
     connection,
-    access: openBackupAccess(programs, locations.includes(pipeName) ? await sources.localPath(pipeName) : undefined),
+    access: openBackupAccess(programs, locations.includes(stdinPath) ? await sources.localPath(stdinPath) : undefined),
     cluster: hasCluster ? await sources.main(true).then(source => source as ClusterSource, explain) : undefined,
     keyFile: encryptionConfiguration && resolve(encryptionConfiguration),
     login: { username, password: username && passwordFor({ username }, options) },

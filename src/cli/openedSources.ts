@@ -6,7 +6,7 @@ import { refuseIfReadOnly, withProtection } from '../capabilities/protection';
 import type { Source } from '../capabilities/source';
 import { getOrCreate } from '../core/base/collections';
 import { EtcdscopeError, hasCode, throwUnless } from '../core/base/errors';
-import { isElsewhere, pipeName } from '../core/base/remotePath';
+import { isRemoteOrPipe, stdinPath } from '../core/base/remotePath';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
 import { describeDoubt, describeUncompared } from '../report/protectionTexts';
@@ -134,7 +134,7 @@ export class OpenedSources {
         isMain: name === clusterOfOptions,
       });
     }
-    return others.length > 0 || name === pipeName || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
+    return others.length > 0 || name === stdinPath || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
       ? this.files([name, ...others])
       : this.cluster(await settingsConnection(name, this.options), { purpose: 'read', isMain: false });
   }
@@ -160,7 +160,9 @@ export class OpenedSources {
       digest,
       logs: await Promise.all(logs.map(path => this.localPath(path))),
       databases: await Promise.all(databases.map(path => this.localPath(path))),
-    }).catch(error => Promise.reject(isElsewhere(name) ? withPath(error, name === pipeName ? 'stdin' : name) : error));
+    }).catch(error =>
+      Promise.reject(isRemoteOrPipe(name) ? withPath(error, name === stdinPath ? 'stdin' : name) : error),
+    );
     return this.own({
       ...opened,
       configuration: this.register({ ...opened.configuration, id: `file-${++this.count}`, name }),
@@ -176,7 +178,7 @@ export class OpenedSources {
     const [name, ...others] = [...files, ...snapshot];
     if (
       name === undefined ||
-      isElsewhere(name) ||
+      isRemoteOrPipe(name) ||
       others.length + connection.length + wal.length > 0 ||
       namesCluster(this.options)
     ) {
@@ -191,10 +193,10 @@ export class OpenedSources {
 
   /** Returns the absolute path of a file. A pipe, or a file of a host, is copied once. */
   async localPath(location: string): Promise<string> {
-    if (!isElsewhere(location)) {
+    if (!isRemoteOrPipe(location)) {
       return resolve(location);
     }
-    if (location === pipeName && process.stdin.isTTY) {
+    if (location === stdinPath && process.stdin.isTTY) {
       throw new UsageError('- reads a backup from a pipe, but the input is a terminal.');
     }
     const { fetchFile } = await import('../sources/backups');

@@ -4,7 +4,7 @@
  */
 
 import { resolve } from 'node:path';
-import { firstThat } from '../core/base/concurrency';
+import { firstMatchingAnswer } from '../core/base/concurrency';
 import { parseEndpoints } from '../core/etcd/endpoint';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { shortened } from '../report/messageText';
@@ -118,7 +118,7 @@ async function withDetectedScheme(endpoints: readonly string[], signal: AbortSig
   const reaching = { timeoutMilliseconds: maxDetection, signal: AbortSignal.any([signal, answered.signal]) };
   const addresses = endpoints.map(url => url.slice('http://'.length));
   const answers = addresses.map(address => detectTls(address, reaching));
-  const isSecure = await firstThat(answers, answer => answer !== undefined).finally(() => answered.abort());
+  const isSecure = await firstMatchingAnswer(answers, answer => answer !== undefined).finally(() => answered.abort());
   return isSecure ? addresses.map(address => `https://${address}`) : endpoints;
 }
 

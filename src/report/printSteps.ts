@@ -7,7 +7,7 @@ import { distributionOf } from '../core/nodes/distributions';
 import { isLocalStep, writeCommands, writeScript } from '../core/nodes/nodeScript';
 import type { NodeSetup } from '../core/nodes/nodeSetup';
 import type { NodeStep } from '../core/nodes/nodeStep';
-import { check } from '../core/nodes/scriptGuards';
+import { requireCondition } from '../core/nodes/scriptGuards';
 import { shortened } from './messageText';
 import { describeNodeStep } from './nodeStepTexts';
 
@@ -73,7 +73,9 @@ function chooseBlockType(step: NodeStep): Block['type'] {
 function enforceOrder(blocks: readonly Block[]): void {
   for (const [index, { lines }] of blocks.entries()) {
     if (index > 0) {
-      lines.unshift(check(`[ "$(cat "$work/block")" = ${index} ]`, 'This is not the next block for this machine.'));
+      lines.unshift(
+        requireCondition(`[ "$(cat "$work/block")" = ${index} ]`, 'This is not the next block for this machine.'),
+      );
     }
     lines.push(`echo ${index + 1} >"$work/block"`);
   }

@@ -1,4 +1,4 @@
-import { keepingBytes, usesPowerShell } from '../core/base/localShell';
+import { usesPowerShell, withBinaryPipes } from '../core/base/localShell';
 import { internalRecords, isResourceName } from '../core/kubernetes/registryObjects';
 
 /**
@@ -13,5 +13,5 @@ export function rewriteCommands(resource: string | undefined): readonly string[]
   // Windows PowerShell would replace all letters that are not ASCII in the objects. If the POSIX form is pasted there,
   // kubectl fails instead, because Windows has no /dev/stdin.
   const input = usesPowerShell() ? '-' : '/dev/stdin';
-  return [keepingBytes(`kubectl get ${resource} --all-namespaces -o json | kubectl replace -f ${input}`)];
+  return [withBinaryPipes(`kubectl get ${resource} --all-namespaces -o json | kubectl replace -f ${input}`)];
 }

@@ -2,8 +2,8 @@
 
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../core/base/collections';
-import { leaseText } from '../core/base/keyValue';
-import { visible } from '../core/base/visibleText';
+import { formatLeaseId } from '../core/base/keyValue';
+import { visibleText } from '../core/base/visibleText';
 import type {
   ChangeTimeline,
   PathStep,
@@ -59,7 +59,7 @@ export function actionText({ cause, times = 1, duration }: Described): string {
     times: numberText(times),
     duration: durationText(duration ?? 0),
     silence: durationText(silence ?? 0),
-    lease: leaseText(lease ?? 0n),
+    lease: formatLeaseId(lease ?? 0n),
   };
   const changed = changeWords({ change: { what: 'fields', fields, omitted } }).trim();
   const withFields = (text: string, shown = changed) => (fields.length === 0 ? text : `${text}: ${shown}`);
@@ -148,7 +148,7 @@ export function objectProblemText(problem: TimelineProblem): string {
     stalled: () => l10n.t('its rollout does not continue'),
     notEvicted: () => l10n.t('{0} cannot be evicted from a cordoned node', pods),
     warning: () => l10n.t('warnings'),
-    ...(image && { image: () => l10n.t('{pods} cannot pull the image {image}', { pods, image: visible(image) }) }),
+    ...(image && { image: () => l10n.t('{pods} cannot pull the image {image}', { pods, image: visibleText(image) }) }),
     ...(object.kind === 'Node' && { notReady: () => l10n.t('not ready') }),
   };
   const isEvent = symptom === 'preempted' || symptom === 'evicted';

@@ -179,7 +179,7 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
   }
   // Most commands never ask for the condition, so they do not load this.
   const { collectMembers } = await import('../core/health/collectMembers');
-  const { conditionOf } = await import('../core/health/quorum');
+  const { judgeClusterCondition: conditionOf } = await import('../core/health/quorum');
   const condition = conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true, signal }));
   if (!condition.outage) {
     return condition;

@@ -40,7 +40,7 @@ import { findReferences } from '../../src/core/kubernetes/internal/references/fi
 import { matchValues } from '../../src/core/kubernetes/internal/search/matchValues';
 import type { JsonObject } from '../../src/core/kubernetes/json';
 import { textOfMessage } from '../../src/core/kubernetes/messageDocument';
-import { fitOf } from '../../src/core/kubernetes/messageFit';
+import { measureMessageFit } from '../../src/core/kubernetes/messageFit';
 import { textOfMessagePack } from '../../src/core/kubernetes/messagePack';
 import { registryOf } from '../../src/core/kubernetes/messageType';
 import { textOfBytes } from '../../src/core/kubernetes/notation';
@@ -63,7 +63,7 @@ import { SmallMessage } from '../../src/core/snapshot/internal/smallMessages';
 import { LogRecords } from '../../src/core/snapshot/internal/wal/logRecords';
 import { RequestReader } from '../../src/core/snapshot/internal/wal/requestReader';
 import { replaceUids } from '../../src/core/writes/internal/restoration/replaceUids';
-import { linksOf } from '../../src/core/writes/objectLinks';
+import { readObjectLinks } from '../../src/core/writes/objectLinks';
 import { areSameExceptUids } from '../../src/core/writes/sameExceptUids';
 import { keyFromInput } from '../../src/report/keyInput';
 import { markdownCode, markdownCodeBlock, markdownText } from '../../src/report/writers/markdownText';
@@ -353,11 +353,11 @@ export const workOnValues: readonly HostileWork<Uint8Array>[] = [
   { name: 'protobuf message', limit: inThread, run: value => textOfMessage(value, anyMessage) },
   {
     name: 'type of a protobuf message',
-    run: value => fitOf(value, FileDescriptorSetSchema, registryOf(anyMessage.schema)),
+    run: value => measureMessageFit(value, FileDescriptorSetSchema, registryOf(anyMessage.schema)),
   },
   { name: 'MessagePack', run: textOfMessagePack },
   { name: 'uids', run: value => replaceUids(value, new Map([['', '']])) },
-  { name: 'links to other objects', run: linksOf },
+  { name: 'links to other objects', run: readObjectLinks },
   { name: 'uids that differ', run: value => areSameExceptUids(key, value, Uint8Array.from(value), registryPrefixes) },
   { name: 'brackets', run: hasTooManyBrackets },
   {

@@ -6,13 +6,13 @@ import { spawn } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { noteProcess } from '../../src/core/base/ownFolders';
+import { recordFolderProcess } from '../../src/core/base/ownFolders';
 import { replacePrivateFile } from '../../src/core/base/partialFiles';
 import { openEtcd } from '../../src/core/etcd/openEtcd';
 import { exportFolder } from '../../src/core/inspection/exportFolder';
 import { saveSnapshot } from '../../src/core/operations/saveSnapshot';
 import { applyChanges } from '../../src/core/writes/applyChanges';
-import { journaled } from '../../src/core/writes/changeJournal';
+import { runWithJournal } from '../../src/core/writes/changeJournal';
 import { planChanges } from '../../src/core/writes/changePlan';
 import { moveKeys } from '../../src/core/writes/moveKeys';
 import { guardedFolder } from '../../src/vscode/backups/guardedFolder';
@@ -66,7 +66,7 @@ async function startMember(guard: string): Promise<never> {
     ],
     { detached: true, stdio: 'ignore' },
   );
-  await noteProcess(folder.path, member.pid);
+  await recordFolderProcess(folder.path, member.pid);
   stopHere(JSON.stringify({ pid: member.pid, folder: folder.path }));
 }
 
@@ -83,7 +83,7 @@ const works: Readonly<Record<WorkName, () => Promise<unknown>>> = {
     const store = await openEtcd({ endpoints: [endpoint] });
     const move = { from: bytesFromText('old/'), to: bytesFromText('new/'), isPrefix: true, isCopy: false };
     await store.get(move.from);
-    await journaled(store, { connectionId, task: 'Moving keys', createsBelow: move.to, move }, () =>
+    await runWithJournal(store, { connectionId, task: 'Moving keys', createsBelow: move.to, move }, () =>
       moveKeys(store, move, { onProgress: () => stopHere() }),
     );
   },
@@ -95,7 +95,7 @@ const works: Readonly<Record<WorkName, () => Promise<unknown>>> = {
     }));
     const plan = await planChanges(store, desired);
     const keys = plan.changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
-    await journaled(store, { connectionId, task: 'Importing keys', keys }, () =>
+    await runWithJournal(store, { connectionId, task: 'Importing keys', keys }, () =>
       applyChanges(store, plan, { onProgress: () => stopHere() }),
     );
   },

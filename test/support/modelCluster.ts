@@ -13,7 +13,7 @@ import type { NodeStep } from '../../src/core/nodes/nodeStep';
 import { journalFile } from '../../src/core/repair/earlierRepair';
 import { findEarlierRepair, type RepairJournal } from '../../src/core/repair/internal/repairJournal';
 import type { ObservedCluster, ObservedMember } from '../../src/core/repair/observedCluster';
-import { refuse } from '../../src/core/repair/repairRefusal';
+import { refuseRepair } from '../../src/core/repair/repairRefusal';
 import { type RepairFailure, type RepairRun, runRepair } from '../../src/core/repair/runRepair';
 
 /** `changed` has a different value, `restored` a separate history, and `founded` an empty cluster. */
@@ -154,7 +154,7 @@ export class ModelCluster {
       revision: 10,
       apiServers: nodes.map(node => ({ node, usesSeveral: false })),
       kubectlNodes: nodes,
-      gap: nodes.length === 0 ? refuse('unreached') : undefined,
+      gap: nodes.length === 0 ? refuseRepair('unreached') : undefined,
       doubt: undefined,
       certificateProblem: undefined,
       earlier: earlier && { ...earlier, hasServedSince: false },

@@ -11,7 +11,7 @@ import { text } from '../../core/base/shape';
 import type { Access, AccessStep } from '../../core/etcd/accessRights';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { findRegistries } from '../../core/health/findRegistries';
-import { isInRange, reaches } from '../../core/keyspace/spans';
+import { isInRange, reachesRangeEnd } from '../../core/keyspace/spans';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -450,7 +450,11 @@ export const enableCapability = accessChange(
         .get(role)
         ?.some(
           each =>
-            each.canRead && each.canWrite && each.rangeEnd && isInRange(key, each) && reaches(each.rangeEnd, rangeEnd),
+            each.canRead &&
+            each.canWrite &&
+            each.rangeEnd &&
+            isInRange(key, each) &&
+            reachesRangeEnd(each.rangeEnd, rangeEnd),
         );
     const unserved = registries.find(
       registry => !others.some(user => users.get(user)?.some(role => covers(role, prefixRange(registry)))),

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError, throwUnless } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyRange';
-import { type KeyValue, leaseText } from '../../core/base/keyValue';
+import { formatLeaseId, type KeyValue } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { recordFields } from '../../core/keyspace/keyRecord';
@@ -439,7 +439,7 @@ function valueView(read: ReadValue): ReportView {
     [l10n.t('Created at revision'), numberText(createRevision)],
     [l10n.t('Last written at revision'), numberText(modRevision)],
     version !== 0n && [l10n.t('Writes'), numberText(version)],
-    lease !== 0n && [l10n.t('Lease'), leaseText(lease)],
+    lease !== 0n && [l10n.t('Lease'), formatLeaseId(lease)],
     label || isObject ? [l10n.t('Encrypted at rest'), label ?? l10n.t('no')] : undefined,
   ]);
   return {

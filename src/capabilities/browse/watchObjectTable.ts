@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { onAbort } from '../../core/base/abortSignals';
 import { EtcdscopeError } from '../../core/base/errors';
 import { type Freshness, LiveRows, type LiveScope, type RowChange } from '../../core/etcd/liveRows';
-import { endsConnection } from '../../core/etcd/watchKeys';
+import { isFatalToConnection } from '../../core/etcd/watchKeys';
 import type { ObjectCells } from '../../core/inspection/objectCells';
 import { numberText } from '../../report/messageText';
 import type { RunContext } from '../capability';
@@ -150,7 +150,7 @@ function throwIfEnded(freshness: Freshness): void {
     return;
   }
   const { readAt, error } = freshness;
-  if (readAt === undefined || endsConnection(error)) {
+  if (readAt === undefined || isFatalToConnection(error)) {
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Finding } from '../../core/diagnosis/finding';
 import { inferSetup } from '../../core/diagnosis/inferSetup';
-import type { Member } from '../../core/diagnosis/knownMember';
+import type { KnownMember } from '../../core/diagnosis/knownMember';
 import { distributionOf } from '../../core/nodes/distributions';
 import type { NodeSetup } from '../../core/nodes/nodeSetup';
 import type { NodeStep } from '../../core/nodes/nodeStep';
@@ -28,9 +28,9 @@ export interface Words
   /** For the first of its members. */
   readonly node: NodeSetup;
   /** Returns steps for each of its members. */
-  each(steps: (node: NodeSetup, member: Member) => readonly NodeStep[]): readonly NodeStep[];
+  each(steps: (node: NodeSetup, member: KnownMember) => readonly NodeStep[]): readonly NodeStep[];
   /** Returns commands that only read, for each of its members. */
-  inspect(commands: (node: NodeSetup, member: Member) => readonly string[]): readonly NodeStep[];
+  inspect(commands: (node: NodeSetup, member: KnownMember) => readonly string[]): readonly NodeStep[];
 }
 
 export function wordsOf({ cluster, causes }: Diagnosis, finding: Finding<string>): Words {

@@ -3,18 +3,18 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../core/base/collections';
 import { shellWord } from '../../core/base/shellQuoting';
-import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
-import type { Member } from '../../core/diagnosis/knownMember';
+import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
+import type { KnownMember } from '../../core/diagnosis/knownMember';
 
 /** Returns the members that answer, grouped by their data. */
-export function listSides({ members }: Cluster): readonly (readonly Member[])[] {
-  const identify = ({ answer }: Member) => `${answer?.clusterId} ${answer?.members.length} ${answer?.hash?.hash}`;
+export function listSides({ members }: DiagnosedCluster): readonly (readonly KnownMember[])[] {
+  const identify = ({ answer }: KnownMember) => `${answer?.clusterId} ${answer?.members.length} ${answer?.hash?.hash}`;
   const answering = members.filter(({ answer }) => answer);
   return [...groupBy(answering, identify).values()];
 }
 
 /** Returns the commands that save the data of each side, and compare it. */
-export function writeComparison(cluster: Cluster): readonly string[] {
+export function writeComparison(cluster: DiagnosedCluster): readonly string[] {
   const nameFile = (index: number) => `side-${index + 1}.db`;
   const saving = listSides(cluster).map((side, index) => {
     const member = side.find(({ node }) => node) ?? side[0];

@@ -3,11 +3,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import { type Cluster, currentRun } from '../../core/diagnosis/diagnosedCluster';
+import { currentRun, type DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
 import { second } from '../../core/diagnosis/evidence';
 import type { Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import { areCompared } from '../../core/diagnosis/membership';
-import { countOf } from '../../core/health/histogram';
+import { areHashesCompared } from '../../core/diagnosis/membership';
+import { countObservations } from '../../core/health/histogram';
 import { millisecondsText, numberText } from '../../report/messageText';
 import { goodIfSeen, type Verdict } from '../../report/verdict';
 import { wordsOf } from './causeText';
@@ -39,7 +39,7 @@ export function hasMemberDown({ symptoms }: Diagnosis): boolean {
 const outages: readonly SymptomId[] = ['no-leader', 'host-silent', 'client-failed', 'program-waits'];
 
 /** An outage is a failure, even if its cause is unknown. */
-export function symptomLevel({ quorum, main }: Cluster, id: SymptomId): 'bad' | 'warning' {
+export function symptomLevel({ quorum, main }: DiagnosedCluster, id: SymptomId): 'bad' | 'warning' {
   return [
     'program-ended',
     'other-cluster',
@@ -117,7 +117,7 @@ export function decideVerdict(diagnosis: Diagnosis, { interruption }: RepairOffe
 }
 
 /** Returns true if members have answered, but none with the list of all members. */
-function lacksMemberList({ main, members }: Cluster): boolean {
+function lacksMemberList({ main, members }: DiagnosedCluster): boolean {
   return !main && members.some(({ answer }) => answer);
 }
 
@@ -135,7 +135,7 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
   // Since 3.6, etcd raises the alarm NOSPACE without a line in its log. No release repeats an alarm at its start.
   const knowsAlarms =
     main !== undefined || members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
-  const isCompared = !main || main.members.length === 1 || areCompared(cluster, members);
+  const isCompared = !main || main.members.length === 1 || areHashesCompared(cluster, members);
   const areAllMembersSeen = isAnySeen && unseen.length === 0 && hasAllAnswers && !lacksMemberList(cluster);
   const isAllSeen = areAllMembersSeen && isCompared && isAllRead && knowsAlarms;
   const detail = [
@@ -176,10 +176,10 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
 }
 
 /** Returns the figure of the slowest disk in dumps of the metrics. */
-function syncText({ files }: Cluster): string | false {
+function syncText({ files }: DiagnosedCluster): string | false {
   const averages = files
     .flatMap(({ metrics }) => metrics?.walFsync ?? [])
-    .map(syncs => (syncs.sum * second) / countOf(syncs))
+    .map(syncs => (syncs.sum * second) / countObservations(syncs))
     .filter(Number.isFinite);
   return averages.length > 0 && l10n.t('A sync takes {0} on average.', millisecondsText(Math.max(...averages)));
 }

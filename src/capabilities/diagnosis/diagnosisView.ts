@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
+import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
 import type { Evidence } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
-import { costsOf } from '../../core/diagnosis/findingDetails';
-import type { Run } from '../../core/diagnosis/memberRun';
+import { findSlowestRequests } from '../../core/diagnosis/findingDetails';
+import type { MemberRun } from '../../core/diagnosis/memberRun';
 import { buildTable } from '../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
 import { bytesText, millisecondsText, numberText, shortened } from '../../report/messageText';
@@ -258,8 +258,12 @@ function planAction(plan: NonNullable<Remedy['plan']>): ReportAction<DiagnosisBu
   return actions[plan];
 }
 
-function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['ranges']): ReportSection | false {
-  const table = buildTable(costsOf(cluster, costs).slice(0, maxRows), [
+function costSection(
+  cluster: DiagnosedCluster,
+  title: string,
+  costs: (run: MemberRun) => MemberRun['ranges'],
+): ReportSection | false {
+  const table = buildTable(findSlowestRequests(cluster, costs).slice(0, maxRows), [
     { title: '', cell: ({ name }) => [{ code: shortened(name) || '…' }] },
     { title: l10n.t('Slow requests'), cell: ({ count }) => numberText(count), isNumber: true },
     { title: l10n.t('Total time'), cell: ({ total }) => millisecondsText(total), isNumber: true },

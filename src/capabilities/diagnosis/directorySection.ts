@@ -1,32 +1,34 @@
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
-import { witnessOfRemoval } from '../../core/diagnosis/findingDetails';
+import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
+import { findProofOfRemoval } from '../../core/diagnosis/findingDetails';
 import {
   type DataDirectory,
   type DirectoryProblem,
-  newestOf,
+  findNewestDirectory,
   preventsStart,
 } from '../../core/diagnosis/memberDirectory';
 import { keysText, nameText, numberText, shortened } from '../../report/messageText';
 import type { ReportFinding, ReportSection } from '../../report/reportView';
 
 /** Returns the data directories in the diagnostic data, with the names of their members. */
-export function directoriesOf(cluster: Cluster): readonly (DataDirectory & { readonly member: string | undefined })[] {
+export function directoriesOf(
+  cluster: DiagnosedCluster,
+): readonly (DataDirectory & { readonly member: string | undefined })[] {
   return cluster.members.flatMap(({ name, isNamed, files }) =>
     files
       .flatMap(({ directory }) => directory ?? [])
       .map(directory => ({
         ...directory,
-        problem: directory.problem ?? (witnessOfRemoval(cluster.files, directory) && 'removed'),
+        problem: directory.problem ?? (findProofOfRemoval(cluster.files, directory) && 'removed'),
         member: isNamed ? name : undefined,
       })),
   );
 }
 
 /** Returns the verdict on each data directory. */
-export function directorySection(cluster: Cluster): readonly ReportSection[] {
+export function directorySection(cluster: DiagnosedCluster): readonly ReportSection[] {
   const directories = directoriesOf(cluster);
-  const newest = newestOf(directories);
+  const newest = findNewestDirectory(directories);
   const findings = directories.map((directory): ReportFinding => {
     const { name, member, problem, log, release } = directory;
     const ids = log && [member ? nameText(member) : '?', log.memberId.toString(16), log.clusterId.toString(16)];

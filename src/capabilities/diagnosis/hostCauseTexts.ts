@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { shellWord } from '../../core/base/shellQuoting';
-import { isAlone } from '../../core/diagnosis/diagnosedCluster';
+import { isOnlyVoter } from '../../core/diagnosis/diagnosedCluster';
 import { compareAuthorities, refusedFlagsOf } from '../../core/diagnosis/findingDetails';
 import { inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
@@ -11,7 +11,7 @@ import { flagName } from '../../core/diagnosis/settingsFile';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
 import { distributionOf } from '../../core/nodes/distributions';
 import { writeCommands } from '../../core/nodes/nodeScript';
-import { blanks } from '../../core/nodes/nodeSetup';
+import { setupPlaceholders } from '../../core/nodes/nodeSetup';
 import { stepsOn } from '../../core/nodes/nodeStep';
 import { hostOf } from '../../core/nodes/urlParts';
 import { millisecondsText } from '../../report/messageText';
@@ -141,7 +141,7 @@ export const hostCauseTexts = {
   }),
   'disk-failure': ({ names, inspect, cluster, members }) => ({
     title: l10n.t('The disk of {0} fails, or is read-only', names),
-    remedy: members.some(member => isAlone(cluster, member) !== false)
+    remedy: members.some(member => isOnlyVoter(cluster, member) !== false)
       ? l10n.t(
           'No other member is known, so this disk can have the only data. Copy the data directory to a different disk now, then check the disk and its file system.',
         )
@@ -168,7 +168,7 @@ export const hostCauseTexts = {
             'containerd config dump | grep SystemdCgroup',
           ]
         : [
-            `journalctl --since=-30min | grep -B 5 ${shellWord(`Stopping.*${unit === blanks.unit ? 'etcd' : unit}`)} | tail -n 30`,
+            `journalctl --since=-30min | grep -B 5 ${shellWord(`Stopping.*${unit === setupPlaceholders.unit ? 'etcd' : unit}`)} | tail -n 30`,
           ],
     ),
   }),
@@ -222,7 +222,7 @@ export const hostCauseTexts = {
               ? moveToNewAddress(cluster, member, subject ?? hostOf(own.peerUrl))
               : [
                   ...withTools(own),
-                  updatePeerUrl(cluster, member, { ...own, peerUrl: ownPeerUrl(member) ?? blanks.peerUrl }),
+                  updatePeerUrl(cluster, member, { ...own, peerUrl: ownPeerUrl(member) ?? setupPlaceholders.peerUrl }),
                 ],
           ),
       plan: isDown ? undefined : 'members',

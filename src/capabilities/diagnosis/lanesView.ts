@@ -1,8 +1,8 @@
 /** The picture of what each member did. */
 import * as l10n from '@vscode/l10n';
-import type { Cluster } from '../../core/diagnosis/diagnosedCluster';
+import type { DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
 import { hour } from '../../core/diagnosis/evidence';
-import { endOf, faultsOf, lastOf, type Run } from '../../core/diagnosis/memberRun';
+import { findExitLine, findLastSignal, listUnresolvedFaults, type MemberRun } from '../../core/diagnosis/memberRun';
 import { nameText, textLanguage } from '../../report/messageText';
 import type { LaneState, ReportLanes } from '../../report/reportView';
 import { dateTimeText } from '../../report/timeText';
@@ -14,7 +14,7 @@ const maxSpan = 12 * hour;
  * Returns undefined if no log has times.
  * @param earliest A time that must be in the picture, however long ago it is.
  */
-export function lanesOf({ members, end }: Cluster, earliest = end): ReportLanes | undefined {
+export function lanesOf({ members, end }: DiagnosedCluster, earliest = end): ReportLanes | undefined {
   const logged = members.filter(({ runs }) => runs.some(({ from }) => from > 0));
   const start = Math.max(
     Math.min(end - maxSpan, earliest),
@@ -38,13 +38,13 @@ export function lanesOf({ members, end }: Cluster, earliest = end): ReportLanes 
       for (const [from, to] of run.slowSpans) {
         paint('slow', from, to);
       }
-      paint('down', endOf(run) || run !== runs.at(-1) ? run.to : 0, end);
+      paint('down', findExitLine(run) || run !== runs.at(-1) ? run.to : 0, end);
     }
     for (const run of runs) {
       paint('start', run.hasStart ? run.from : 0);
     }
     for (const run of runs) {
-      paint(hasFailed(run) ? 'failure' : 'stop', endOf(run)?.time ?? 0);
+      paint(hasFailed(run) ? 'failure' : 'stop', findExitLine(run)?.time ?? 0);
     }
     return { name: nameText(name), cells };
   });
@@ -67,6 +67,6 @@ export function lanesOf({ members, end }: Cluster, earliest = end): ReportLanes 
   return { lanes, times, legend };
 }
 
-function hasFailed(run: Run): boolean {
-  return faultsOf(run).length > 0 || lastOf(run, 'killed') !== undefined;
+function hasFailed(run: MemberRun): boolean {
+  return listUnresolvedFaults(run).length > 0 || findLastSignal(run, 'killed') !== undefined;
 }

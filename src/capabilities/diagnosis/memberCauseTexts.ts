@@ -5,8 +5,8 @@ import { shellWord } from '../../core/base/shellQuoting';
 import { currentRun } from '../../core/diagnosis/diagnosedCluster';
 import { defaultPeerUrl, findVersion } from '../../core/diagnosis/findingDetails';
 import { inferSetup } from '../../core/diagnosis/inferSetup';
-import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
-import { endOf } from '../../core/diagnosis/memberRun';
+import { idOf, type KnownMember, ownPeerUrl } from '../../core/diagnosis/knownMember';
+import { findExitLine } from '../../core/diagnosis/memberRun';
 import { areOutvoted } from '../../core/diagnosis/membership';
 import { distributionOf } from '../../core/nodes/distributions';
 import { formatInitialCluster } from '../../core/nodes/nodeSetup';
@@ -45,7 +45,7 @@ const replaced =
  * A restore sets the applied index to the number of members, and keeps the revision. Otherwise, each revision takes an
  * entry.
  */
-function hasRestoredDatabase({ files }: Member): boolean {
+function hasRestoredDatabase({ files }: KnownMember): boolean {
   return files.some(({ directory }) => {
     const database = typeof directory?.database === 'object' ? directory.database : undefined;
     const index = database?.consistentIndex;
@@ -105,7 +105,7 @@ const keepSnapshot = () => l10n.t('Keep the snapshot, and do not start anew with
 
 export const memberCauseTexts = {
   'member-removed': ({ cluster, members, names, time }) => {
-    const isListed = (member: Member) =>
+    const isListed = (member: KnownMember) =>
       othersOf(cluster, member).some(other =>
         [...member.ids].some(id => id !== idOf(member) && currentRun(other)?.peerUrls.has(id)),
       );
@@ -285,14 +285,16 @@ export const memberCauseTexts = {
   }),
   'restored-wrong-identity': ({ cluster, members, names, subject, quoted, node }) => {
     const canUpdate =
-      subject === defaultPeerUrl && members.length === 1 && cluster.runStates.get(members[0] as Member) === 'serving';
-    const joiners = cluster.members.filter(member => !members.includes(member) && endOf(currentRun(member)));
+      subject === defaultPeerUrl &&
+      members.length === 1 &&
+      cluster.runStates.get(members[0] as KnownMember) === 'serving';
+    const joiners = cluster.members.filter(member => !members.includes(member) && findExitLine(currentRun(member)));
     const updated = {
       ...cluster,
       voters: undefined,
       members: cluster.members.map(each => (members.includes(each) ? { ...each, listedUrl: node.peerUrl } : each)),
     };
-    const correct = (joiner: Member): readonly NodeStep[] => {
+    const correct = (joiner: KnownMember): readonly NodeStep[] => {
       const { node: own, others } = locateMember(updated, joiner);
       return [
         ...changeFlags(own, { 'initial-cluster': formatInitialCluster([...others, own]) }),
@@ -317,7 +319,7 @@ export const memberCauseTexts = {
       steps: canUpdate
         ? [
             ...withTools(node),
-            updatePeerUrl({ ...cluster, members, voters: members }, members[0] as Member, node),
+            updatePeerUrl({ ...cluster, members, voters: members }, members[0] as KnownMember, node),
             ...joiners.flatMap(correct),
           ]
         : [],

@@ -6,13 +6,13 @@ import { isLoopback } from '../../core/base/localAddresses';
 import { shellWord } from '../../core/base/shellQuoting';
 import type { CodeArea } from '../../core/diagnosis/codeAreas';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import { type Cluster, currentRun } from '../../core/diagnosis/diagnosedCluster';
+import { currentRun, type DiagnosedCluster } from '../../core/diagnosis/diagnosedCluster';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
 import { inferSetup } from '../../core/diagnosis/inferSetup';
-import { type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
-import { maxExcerptLines, type Run } from '../../core/diagnosis/memberRun';
+import { type KnownMember, peerUrlOf } from '../../core/diagnosis/knownMember';
+import { type MemberRun, maxExcerptLines } from '../../core/diagnosis/memberRun';
 import { distributionOf } from '../../core/nodes/distributions';
-import { blanks } from '../../core/nodes/nodeSetup';
+import { setupPlaceholders } from '../../core/nodes/nodeSetup';
 import { hostOf } from '../../core/nodes/urlParts';
 import { namesOfMembers, writeClusterCommand } from './remedies';
 
@@ -46,7 +46,7 @@ const areasOfData: readonly (CodeArea | undefined)[] = ['database', 'log', 'raft
  * Returns true for a split of the cluster that only one log shows. A member that was restored alone, or started with
  * --force-new-cluster, blames the others in the same words.
  */
-export function isOneSided({ members, main }: Cluster, cause: Finding): boolean {
+export function isOneSided({ members, main }: DiagnosedCluster, cause: Finding): boolean {
   const isSplit =
     cause.id === 'cluster-id-mismatch' ||
     (cause.id === 'member-removed' &&
@@ -73,7 +73,7 @@ export function chooseRequest({ cluster, causes, symptoms }: Diagnosis): NextReq
   );
 }
 
-function requestDataDirectory(cluster: Cluster, open: readonly OpenFinding[]): NextRequest | undefined {
+function requestDataDirectory(cluster: DiagnosedCluster, open: readonly OpenFinding[]): NextRequest | undefined {
   const member = open
     .flatMap(({ id, members }) => (id === 'unknown-error' ? members : []))
     .find(each => areasOfData.includes(currentRun(each)?.area) && !each.files.some(({ directory }) => directory));
@@ -88,7 +88,7 @@ function requestDataDirectory(cluster: Cluster, open: readonly OpenFinding[]): N
   };
 }
 
-function requestFromRuntime(cluster: Cluster, open: readonly OpenFinding[]): NextRequest | undefined {
+function requestFromRuntime(cluster: DiagnosedCluster, open: readonly OpenFinding[]): NextRequest | undefined {
   const { files, members } = cluster;
   const node = inferSetup(cluster, undefined);
   const runtime = node.system === 'other' ? files.find(({ signs }) => signs?.runtime)?.signs?.runtime : undefined;
@@ -111,7 +111,7 @@ function requestFromRuntime(cluster: Cluster, open: readonly OpenFinding[]): Nex
 }
 
 /** The log of one member is enough if that one does not start, and is all that a node without a shell has. */
-function requestLog(cluster: Cluster, open: readonly OpenFinding[]): NextRequest | undefined {
+function requestLog(cluster: DiagnosedCluster, open: readonly OpenFinding[]): NextRequest | undefined {
   const node = inferSetup(cluster, open[0]?.members[0]);
   const { writeLogCommand, hasShell } = distributionOf(node);
   const lacksLog = cluster.members.every(member => !member.node && member.runs.every(({ hasStart }) => !hasStart));
@@ -134,7 +134,7 @@ function requestOutput(command: string): NextRequest {
   return { id: 'log', sentence: l10n.t('Run this on that machine as root, and diagnose the file'), command };
 }
 
-function requestNodes(cluster: Cluster, open: readonly OpenFinding[]): NextRequest | undefined {
+function requestNodes(cluster: DiagnosedCluster, open: readonly OpenFinding[]): NextRequest | undefined {
   const members = cluster.voters ?? cluster.members;
   if (members.length > 0 && members.every(({ node, silence, emptyNode }) => node ?? silence ?? emptyNode)) {
     return undefined;
@@ -149,7 +149,7 @@ function requestNodes(cluster: Cluster, open: readonly OpenFinding[]): NextReque
   const hosts = [...new Set(known.filter(isHost))];
   const options = presentItems([
     ...hosts.map(shellWord),
-    known.length > 0 && known.every(isHost) ? undefined : blanks.host,
+    known.length > 0 && known.every(isHost) ? undefined : setupPlaceholders.host,
   ]);
   return {
     id: 'nodes',
@@ -159,13 +159,13 @@ function requestNodes(cluster: Cluster, open: readonly OpenFinding[]): NextReque
   };
 }
 
-function findHost(member: Member): string {
+function findHost(member: KnownMember): string {
   const ofSyslog = member.runs.map(findSyslogHost).find(Boolean);
   const hosts = [member.node?.sshHost, member.silence?.file, hostOf(peerUrlOf(member)), ofSyslog];
   return hosts.find(host => host !== undefined && isHost(host)) ?? '';
 }
 
-function findSyslogHost({ origin, program }: Run): string | undefined {
+function findSyslogHost({ origin, program }: MemberRun): string | undefined {
   return origin !== '' && program !== '' && program !== 'container' ? origin : undefined;
 }
 
@@ -173,7 +173,7 @@ function isHost(text: string): boolean {
   return /^\w[\w.:@-]{0,252}$/.test(text) && !isLoopback(text) && text !== '0.0.0.0';
 }
 
-function requestHealth(cluster: Cluster, open: readonly OpenFinding[]): NextRequest | undefined {
+function requestHealth(cluster: DiagnosedCluster, open: readonly OpenFinding[]): NextRequest | undefined {
   if (cluster.quorum !== 'kept' || !open.some(({ id }) => id === 'slow')) {
     return undefined;
   }

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellQuoting';
-import { manifests } from '../../core/nodes/kubeadmLayout';
+import { manifestsFolder } from '../../core/nodes/kubeadmLayout';
 import { stepsOn } from '../../core/nodes/nodeStep';
 import type { CauseText, Words } from './causeText';
 import { programText } from './programTexts';
@@ -56,7 +56,7 @@ export const nodeCauseTexts = {
       : words.inspect(() => ["journalctl -u kubelet --since=-2min | grep 'manifest file' | tail -n 1"]),
   }),
   'manifest-missing': ({ names, subject, quoted }) => ({
-    title: l10n.t('etcd is not running on {0}: its manifest is not in {1}', names, manifests),
+    title: l10n.t('etcd is not running on {0}: its manifest is not in {1}', names, manifestsFolder),
     meaning: subject && l10n.t('There is one at {0}.', quoted),
     remedy: subject
       ? l10n.t(

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { Member } from '../../core/diagnosis/knownMember';
+import type { KnownMember } from '../../core/diagnosis/knownMember';
 import type { MemberState } from '../../core/health/memberState';
 import { distributions } from '../../core/nodes/distributions';
 import { buildTable } from '../../report/buildTable';
@@ -11,7 +11,7 @@ import { bytesText, nameText, numberText } from '../../report/messageText';
 import type { ReportSection } from '../../report/reportView';
 
 export function nodeSection({ cluster: { members, main }, states }: Diagnosis): ReportSection | false {
-  const isAsked = ({ node, answer, silence, refusal }: Member) => node ?? answer ?? silence ?? refusal;
+  const isAsked = ({ node, answer, silence, refusal }: KnownMember) => node ?? answer ?? silence ?? refusal;
   const asked = members.filter(member => isAsked(member) || (main && states.has(member)));
   const table = buildTable(asked, [
     { title: l10n.t('Member'), cell: ({ name }) => nameText(name) },
@@ -31,7 +31,7 @@ export function nodeSection({ cluster: { members, main }, states }: Diagnosis): 
   return asked.length > 0 && { title: l10n.t('Members Now'), table };
 }
 
-function stateText({ answer, node, silence }: Member, state: MemberState | undefined): string {
+function stateText({ answer, node, silence }: KnownMember, state: MemberState | undefined): string {
   if (!answer && !node && silence) {
     return l10n.t('machine unreachable');
   }
@@ -44,7 +44,7 @@ function stateText({ answer, node, silence }: Member, state: MemberState | undef
 }
 
 /** Returns the same as data. */
-export function nodeData({ answer, node }: Member): object {
+export function nodeData({ answer, node }: KnownMember): object {
   return {
     answer: answer && {
       clusterId: answer.clusterId,

@@ -1,11 +1,11 @@
 /** Causes in what a client asks of a working etcd. */
 
 import * as l10n from '@vscode/l10n';
-import type { Refusal } from '../../core/diagnosis/startRefusals';
+import type { StartRefusal } from '../../core/diagnosis/startRefusals';
 import type { CauseText, Words } from './causeText';
 
 export function refusedRequestText({ subject }: Words): CauseText {
-  const texts: Readonly<Record<Refusal, CauseText>> = {
+  const texts: Readonly<Record<StartRefusal, CauseText>> = {
     tooManyOperations: {
       title: l10n.t('A client sends more operations in one transaction than etcd permits'),
       remedy: l10n.t('Make its batches smaller, or raise --max-txn-ops on every member. The default is 128.'),
@@ -145,5 +145,5 @@ export function refusedRequestText({ subject }: Words): CauseText {
       remedy: l10n.t('Check the port. A proxy must forward gRPC or TCP, and permit large requests and long calls.'),
     },
   };
-  return texts[subject as Refusal];
+  return texts[subject as StartRefusal];
 }

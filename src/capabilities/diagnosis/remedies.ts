@@ -5,15 +5,15 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { findRepeatedLoopback } from '../../core/base/localAddresses';
 import { shellWord } from '../../core/base/shellQuoting';
-import { type Cluster, isAlone } from '../../core/diagnosis/diagnosedCluster';
+import { type DiagnosedCluster, isOnlyVoter } from '../../core/diagnosis/diagnosedCluster';
 import type { Finding } from '../../core/diagnosis/finding';
 import { lossesOfData } from '../../core/diagnosis/finding';
 import { findUnusedDatabases } from '../../core/diagnosis/findingDetails';
 import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
-import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
+import { flagOf, idOf, initialClusterOf, type KnownMember, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { distributionOf, distributions } from '../../core/nodes/distributions';
 import { writeCommands } from '../../core/nodes/nodeScript';
-import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
+import { type NodeSetup, setupPlaceholders } from '../../core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
 import type { Rejoin } from '../../core/nodes/planRejoin';
 import { hostOf, peerPortOf } from '../../core/nodes/urlParts';
@@ -34,30 +34,33 @@ export interface Remedy {
   readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace';
 }
 
-export function namesOfMembers(members: readonly Member[]): string {
+export function namesOfMembers(members: readonly KnownMember[]): string {
   const names = members.map(({ name }) => nameText(name));
   return names.length === 0 ? 'etcd' : firstNames(names, 5);
 }
 
 /** Returns the members through which the cluster can be changed: those that are not known to be out. */
-export function othersOf({ members, voters, runStates }: Cluster, member: Member | undefined): readonly Member[] {
+export function othersOf(
+  { members, voters, runStates }: DiagnosedCluster,
+  member: KnownMember | undefined,
+): readonly KnownMember[] {
   const all = (voters ?? members).filter(each => each !== member);
   const serving = all.filter(each => runStates.get(each) === 'serving');
   const listed = member ? initialClusterOf(member).filter(([name]) => name !== member.name) : [];
   const named = listed.map(
-    ([name, listedUrl]): Member => ({ name, listedUrl, isNamed: true, ids: new Set(), runs: [], files: [] }),
+    ([name, listedUrl]): KnownMember => ({ name, listedUrl, isNamed: true, ids: new Set(), runs: [], files: [] }),
   );
   return [serving, all.filter(each => runStates.get(each) !== 'down'), named].find(list => list.length > 0) ?? [];
 }
 
 /** Returns the client URLs of some members. */
-export function listEndpoints(cluster: Cluster, members: readonly Member[]): readonly string[] {
+export function listEndpoints(cluster: DiagnosedCluster, members: readonly KnownMember[]): readonly string[] {
   const known = members.flatMap(member => inferEndpoint(cluster, member) ?? []);
-  return known.length > 0 ? known : [blanks.healthyEndpoint];
+  return known.length > 0 ? known : [setupPlaceholders.healthyEndpoint];
 }
 
 /** Returns a member as the others know it, and the way to them. */
-export function locateMember(cluster: Cluster, member: Member): Omit<Rejoin, 'membership'> {
+export function locateMember(cluster: DiagnosedCluster, member: KnownMember): Omit<Rejoin, 'membership'> {
   const state = cluster.runStates.get(member);
   const listed = (cluster.voters ?? cluster.members).filter(each => each !== member && peerUrlOf(each));
   // etcd compares only the URLs, so any name will do for the others.
@@ -80,7 +83,11 @@ export function locateMember(cluster: Cluster, member: Member): Omit<Rejoin, 'me
   };
 }
 
-export function rejoin(cluster: Cluster, member: Member, membership: Rejoin['membership']): readonly NodeStep[] {
+export function rejoin(
+  cluster: DiagnosedCluster,
+  member: KnownMember,
+  membership: Rejoin['membership'],
+): readonly NodeStep[] {
   const located = locateMember(cluster, member);
   return distributionOf(located.node).planRejoin({ ...located, membership });
 }
@@ -107,9 +114,13 @@ export const othersAreNewer = () =>
   l10n.t('Do not restore a backup, and do not use --force-new-cluster: the other members have newer data.');
 
 /** Returns the remedy for members whose own data cannot be used. */
-export function replace(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {
+export function replace(
+  cluster: DiagnosedCluster,
+  members: readonly KnownMember[],
+  causes: readonly Finding[],
+): Remedy {
   const remedy = replaceOrRebuild(cluster, members, causes);
-  const isEmptied = (member: Member) =>
+  const isEmptied = (member: KnownMember) =>
     causes.some(
       ({ id, members: own }) => ['already-bootstrapped', 'raft-log-lost'].includes(id) && own.includes(member),
     );
@@ -135,10 +146,14 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
   return { ...remedy, remedy: `${first} ${remedy.remedy}` };
 }
 
-function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {
+function replaceOrRebuild(
+  cluster: DiagnosedCluster,
+  members: readonly KnownMember[],
+  causes: readonly Finding[],
+): Remedy {
   const [member] = members;
   const node = inferSetup(cluster, member);
-  const alone = member && isAlone(cluster, member);
+  const alone = member && isOnlyVoter(cluster, member);
   const { voters = [], runStates, quorum } = cluster;
   const intact = voters.filter(
     each => !causes.some(cause => lossesOfData.includes(cause.id) && cause.members.includes(each)),
@@ -204,7 +219,7 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
 }
 
 /** Returns the step that gives the others the peer URL of a node. */
-export function updatePeerUrl(cluster: Cluster, member: Member, node: NodeSetup): NodeStep {
+export function updatePeerUrl(cluster: DiagnosedCluster, member: KnownMember, node: NodeSetup): NodeStep {
   const others = othersOf(cluster, member).filter(each => cluster.runStates.get(each) !== 'down');
   const { id, listedUrl = peerUrlOf(member) } = locateMember(cluster, member);
   return {
@@ -217,11 +232,11 @@ export function updatePeerUrl(cluster: Cluster, member: Member, node: NodeSetup)
 }
 
 /** Returns the steps for a member that cannot listen at its former address. */
-export function moveToNewAddress(cluster: Cluster, member: Member, from: string): readonly NodeStep[] {
+export function moveToNewAddress(cluster: DiagnosedCluster, member: KnownMember, from: string): readonly NodeStep[] {
   const former = inferSetup(cluster, member);
   const { addresses = [], folder } = member.node ?? {};
   const usable = addresses.filter(address => isIPv4(address) && !address.startsWith('127.'));
-  const address = usable.find(each => usable.length === 1 || folder === `${each}/`) ?? blanks.address;
+  const address = usable.find(each => usable.length === 1 || folder === `${each}/`) ?? setupPlaceholders.address;
   const move = (url: string) => url.replace(`//${from}:`, `//${address}:`);
   const node = { ...former, peerUrl: move(former.peerUrl), endpoint: move(former.endpoint) };
   const canIssue = distributionOf(node).certificates === 'oneByOne';
@@ -239,7 +254,7 @@ export function moveToNewAddress(cluster: Cluster, member: Member, from: string)
 /**
  * Returns the steps that renew all certificates, because those of the API server and of kubectl expire on the same day.
  */
-export function renewCertificates(cluster: Cluster): readonly NodeStep[] {
+export function renewCertificates(cluster: DiagnosedCluster): readonly NodeStep[] {
   return (cluster.members.length > 0 ? cluster.members : [undefined]).flatMap(member => {
     const node = inferSetup(cluster, member);
     const renewal: NodeStep = { kind: 'renewCertificates', node };
@@ -251,7 +266,7 @@ export function renewCertificates(cluster: Cluster): readonly NodeStep[] {
  * Returns the steps that issue certificates again, or else show them. `roles` are those of `FoundCertificate`, with
  * commas.
  */
-export function reissue(cluster: Cluster, member: Member | undefined, roles = ''): readonly NodeStep[] {
+export function reissue(cluster: DiagnosedCluster, member: KnownMember | undefined, roles = ''): readonly NodeStep[] {
   const node = inferSetup(cluster, member);
   const chosen = (['server', 'peer', 'client', 'healthcheck'] as const).filter(role =>
     roles.split(',').includes(role === 'healthcheck' ? 'client' : role),
@@ -270,7 +285,7 @@ export function reissue(cluster: Cluster, member: Member | undefined, roles = ''
 }
 
 /** Returns the steps that compact and defragment, or only those that disarm the alarm. */
-export function freeSpace(cluster: Cluster, hasRoom: boolean): readonly NodeStep[] {
+export function freeSpace(cluster: DiagnosedCluster, hasRoom: boolean): readonly NodeStep[] {
   const all = cluster.voters ?? cluster.members;
   const node = inferSetup(cluster, all[0]);
   const through = all.length > 1 ? listEndpoints(cluster, all) : [node.endpoint];
@@ -285,7 +300,7 @@ export function freeSpace(cluster: Cluster, hasRoom: boolean): readonly NodeStep
 }
 
 /** For members that listen only on their own nodes. */
-function freeSpaceOnEachNode(cluster: Cluster, members: readonly Member[]): readonly NodeStep[] {
+function freeSpaceOnEachNode(cluster: DiagnosedCluster, members: readonly KnownMember[]): readonly NodeStep[] {
   const steps = members.flatMap((member): readonly NodeStep[] => {
     const { node, id } = locateMember(cluster, member);
     return [...withTools(node), { kind: 'freeSpace', node, through: [node.endpoint], id }];
@@ -294,7 +309,7 @@ function freeSpaceOnEachNode(cluster: Cluster, members: readonly Member[]): read
 }
 
 /** Returns the host and the port at which the others reach a member. */
-export function peerAddressOf(member: Member): readonly [host: string, port: number] {
+export function peerAddressOf(member: KnownMember): readonly [host: string, port: number] {
   const url = member.listedUrl ?? peerUrlOf(member) ?? flagOf(member, 'listen-peer-urls');
   return [hostOf(url), peerPortOf(url)];
 }
@@ -302,7 +317,7 @@ export function peerAddressOf(member: Member): readonly [host: string, port: num
 /**
  * Returns a command of etcdscope for the cluster, with the way to a member that serves if that was reached through ssh.
  */
-export function writeClusterCommand({ members }: Cluster, words: string): string {
+export function writeClusterCommand({ members }: DiagnosedCluster, words: string): string {
   const host = members.find(({ answer, node }) => answer?.hasLeader && node?.sshHost)?.node?.sshHost;
   return host ? `etcdscope ${words} --ssh ${shellWord(host)}` : `etcdscope ${words}`;
 }

@@ -6,7 +6,7 @@ import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { peerUrlOf } from '../../core/diagnosis/knownMember';
 import { readRunTime } from '../../core/nodes/nodeStep';
-import { type EarlierRepair, isOpen } from '../../core/repair/earlierRepair';
+import { type EarlierRepair, isRepairUnfinished } from '../../core/repair/earlierRepair';
 import { listMachines } from '../../core/repair/machines';
 import { type Decisions, followAdvice, planCourse, type RepairAction } from '../../core/repair/nextAction';
 import { observeCluster } from '../../core/repair/observeCluster';
@@ -48,7 +48,7 @@ export function findRepairOffers(diagnosis: Diagnosis): RepairOffers {
     return { interruption: l10n.t('A repair is running on {0}', listNames(cluster.doubt.names)), offers: [] };
   }
   const { earlier } = cluster;
-  if (earlier && isOpen(earlier)) {
+  if (earlier && isRepairUnfinished(earlier)) {
     const offers = listWaysOn(earlier).map(([title, request]) => offer(title, request));
     return { interruption: describeInterruption(earlier), offers };
   }

@@ -9,7 +9,7 @@ import type { InspectionProgress } from '../../core/inspection/inspect';
 import { countKeys } from '../../core/keyspace/countKeys';
 import type { HeldStates } from '../../core/keyspace/heldStates';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { currentRevision, readPast } from '../../core/keyspace/readKey';
+import { currentRevision, readKeyAtRevision } from '../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
@@ -217,7 +217,7 @@ async function isDeletedNamespace(reader: KeyspaceReader, key: Uint8Array, revis
   if (!namespaceOfKey(key, reader.etcdPrefixes)) {
     return false;
   }
-  const stored = await readPast(reader, key, { revision });
+  const stored = await readKeyAtRevision(reader, key, { revision });
   return typeof stored === 'object' && deletionTime(key, stored.value) !== undefined;
 }
 

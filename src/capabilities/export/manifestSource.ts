@@ -10,7 +10,7 @@ import { walkValues } from '../../core/keyspace/walkValues';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { ManifestList } from '../../core/kubernetes/manifests';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
-import { readTogether } from '../../core/writes/changePlan';
+import { keysPerTransaction } from '../../core/writes/changePlan';
 import type { RunContext } from '../capability';
 import { readShownContent } from '../keyContent';
 
@@ -77,7 +77,7 @@ async function* readTarget(
   const namespace = 'key' in target ? namespaceOfKey(target.key, reader.etcdPrefixes) : undefined;
   if ('keys' in target) {
     let read = 0;
-    for (const part of batchesOf(target.keys, readTogether)) {
+    for (const part of batchesOf(target.keys, keysPerTransaction)) {
       const states = await readPastKeys(reader, part, { signal });
       read += part.length;
       yield {
@@ -109,7 +109,7 @@ async function* readKeys(
 ): AsyncGenerator<ManifestPage, void, undefined> {
   const requests = keys.map(key => ({ key, allowsMissingValues: true }));
   let read = 0;
-  for (const part of batchesOf(requests, readTogether)) {
+  for (const part of batchesOf(requests, keysPerTransaction)) {
     const results = await reader.ranges(part, { signal });
     read += part.length;
     yield pageOf(

@@ -1,6 +1,6 @@
 import type { CallOptions } from '../../core/base/keyValue';
 import { type KeyHistory, liveHistory } from '../../core/keyspace/liveHistory';
-import { readPast } from '../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../core/keyspace/readKey';
 import type { Source } from '../source';
 import { joinFiles, type UnusedFiles } from './joinFiles';
 import type { SourcedRevision } from './revisionRow';
@@ -28,7 +28,7 @@ export async function keyHistory(
       readValue: async () => {
         const hasValue = written.type === 'put' && !written.isValueMissing;
         const found = hasValue
-          ? await readPast(wholeReader, key, { revision: written.readRevision, signal })
+          ? await readKeyAtRevision(wholeReader, key, { revision: written.readRevision, signal })
           : undefined;
         return found === 'compacted' ? undefined : found?.value;
       },

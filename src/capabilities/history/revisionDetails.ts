@@ -1,6 +1,6 @@
 import { throwIfAborted } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readPast } from '../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { describeChange, describeDecryptedChange } from '../../core/kubernetes/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
@@ -51,7 +51,7 @@ export async function readRevisionDetails(
     const target = { connectionId, key };
     const reader = await readerOf(connectionId);
     // Revisions can be compacted while they are being read, the oldest ones first.
-    const keyValue = await readPast(reader, target.key, { revision: readRevision, signal });
+    const keyValue = await readKeyAtRevision(reader, target.key, { revision: readRevision, signal });
     if (keyValue === undefined || keyValue === 'compacted' || keyValue.modRevision !== modRevision) {
       return undefined;
     }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { leaseText } from '../../core/base/keyValue';
+import { formatLeaseId } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/revisionClock';
 import type { FoundUser } from '../../core/kubernetes/auditLog';
@@ -158,9 +158,9 @@ function describeLeaseChange({ written, previous }: RevisionRow): string | undef
     return undefined;
   }
   if (has === 0n) {
-    return l10n.t('lease {0} removed: no longer expires', leaseText(had));
+    return l10n.t('lease {0} removed: no longer expires', formatLeaseId(had));
   }
   return had === 0n
-    ? l10n.t('lease {0} added: can expire', leaseText(has))
-    : l10n.t('lease {0} → {1}', leaseText(had), leaseText(has));
+    ? l10n.t('lease {0} added: can expire', formatLeaseId(has))
+    : l10n.t('lease {0} → {1}', formatLeaseId(had), formatLeaseId(has));
 }

@@ -2,7 +2,7 @@ import { isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyRange';
 import { keyText } from '../../core/keyspace/keyText';
 import type { AppliedChange } from '../../core/writes/applyChanges';
-import { journaled } from '../../core/writes/changeJournal';
+import { runWithJournal } from '../../core/writes/changeJournal';
 import type { ChangePlan } from '../../core/writes/changePlan';
 import { continueChanges } from '../../core/writes/continueChanges';
 import { keysText, numberText } from '../../report/messageText';
@@ -36,8 +36,10 @@ export function applyingPlan(
   ): Promise<ChangeOutcome> => {
     const store = await writer(cluster);
     const keys = plan.changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
-    const { changes, reason, outcome } = await journaled(store, { connectionId, task, keys, isRepeatable: true }, () =>
-      continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),
+    const { changes, reason, outcome } = await runWithJournal(
+      store,
+      { connectionId, task, keys, isRepeatable: true },
+      () => continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),
     );
     const count = changes.filter(each => each.outcome === 'done').length;
     const example = changes.find(each => each.outcome === 'done')?.change.key;

@@ -4,7 +4,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import type { ShapeType } from '../../core/base/shape';
 import { findUtf16, toUtf8 } from '../../core/base/textFile';
-import { marksIncomplete } from '../../core/inspection/exportKeys';
+import { isIncompleteExportMarker } from '../../core/inspection/exportKeys';
 import { readKeyRecord } from '../../core/keyspace/keyRecord';
 import type { DesiredKey } from '../../core/writes/changePlan';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
@@ -63,7 +63,7 @@ export async function exportedKeys(
   const found = new Map<string, DesiredKey>();
   const lines = text.split('\n');
   for (const [index, line] of lines.entries()) {
-    const record = line.trim() === '' || marksIncomplete(line) ? undefined : readKeyRecord(line, index + 1);
+    const record = line.trim() === '' || isIncompleteExportMarker(line) ? undefined : readKeyRecord(line, index + 1);
     const name = record && hexFromBytes(record.key);
     if (name !== undefined && found.has(name)) {
       throw new EtcdscopeError('file.notAnExport', { line: index + 1 });
@@ -72,7 +72,9 @@ export async function exportedKeys(
       found.set(name, record);
     }
   }
-  const notes = lines.some(marksIncomplete) ? [l10n.t('⚠ This export is incomplete. Its last line says why.')] : [];
+  const notes = lines.some(isIncompleteExportMarker)
+    ? [l10n.t('⚠ This export is incomplete. Its last line says why.')]
+    : [];
   // Windows PowerShell decodes the output of a program with the code page of the console.
   if (findUtf16(bytes) && /\P{ASCII}/u.test(text)) {
     notes.push(

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../core/base/bytes';
-import { leaseText } from '../../core/base/keyValue';
+import { formatLeaseId } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import type { Lease } from '../../core/etcd/leases';
 import { buildTable } from '../../report/buildTable';
@@ -40,7 +40,7 @@ export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>
     const { leases, isPartial } = await store.leases.readAll(ids, { signal, withKeys: true });
     const sorted = leases
       .toSorted((a, b) => a.remaining - b.remaining)
-      .map(lease => ({ ...lease, id: leaseText(lease.id) }));
+      .map(lease => ({ ...lease, id: formatLeaseId(lease.id) }));
     return { name, count: isPartial ? ids.length : leases.length, isPartial, leases: await collectPage(sorted, page) };
   },
   fails: ({ isPartial }) => isPartial,
@@ -87,7 +87,7 @@ export async function planRevocation(cluster: ClusterSource, id: bigint): Promis
   return {
     effects: keys.map(key => ({ action: 'delete', key })),
     ...questionOf(configuration, {
-      question: l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length)),
+      question: l10n.t('Revoke lease {0} and delete {1}?', formatLeaseId(id), keysText(keys.length)),
       confirmLabel: l10n.t('Revoke'),
       lines: [
         connectionLine(configuration),
@@ -108,7 +108,7 @@ export async function planRevocation(cluster: ClusterSource, id: bigint): Promis
       return {
         level: 'good',
         sentence: l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)),
-        logLine: `Revoked lease ${leaseText(id)} on ${configuration.id}, ${keys.length} keys`,
+        logLine: `Revoked lease ${formatLeaseId(id)} on ${configuration.id}, ${keys.length} keys`,
         changed: keys.map(key => ({ key })),
       };
     },

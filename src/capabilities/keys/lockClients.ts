@@ -6,7 +6,7 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { Limiter } from '../../core/base/concurrency';
 import { throwUnless } from '../../core/base/errors';
-import { type CallOptions, type KeyValue, leaseText } from '../../core/base/keyValue';
+import { type CallOptions, formatLeaseId, type KeyValue } from '../../core/base/keyValue';
 import type { EtcdReader } from '../../core/etcd/etcdReader';
 import type { Lease } from '../../core/etcd/leases';
 import { keyText } from '../../core/keyspace/keyText';
@@ -132,5 +132,5 @@ function nameIn(value: Uint8Array): string | undefined {
 
 /** The best that is known of a client: its name, another key of its lease, or the id of the lease. */
 export function clientText({ name, otherKeys: [first], keyValue }: LockClient): string {
-  return shortened(name ?? (first ? keyText(first) : leaseText(keyValue.lease)));
+  return shortened(name ?? (first ? keyText(first) : formatLeaseId(keyValue.lease)));
 }

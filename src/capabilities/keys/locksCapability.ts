@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { leaseText } from '../../core/base/keyValue';
+import { formatLeaseId } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import { keyText } from '../../core/keyspace/keyText';
 import { currentRevision } from '../../core/keyspace/readKey';
@@ -69,7 +69,7 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
         ...place,
         key,
         name: clientText(client),
-        lease: leaseText(lease),
+        lease: formatLeaseId(lease),
         remainingSeconds: client.lease?.remaining,
       };
     });

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { type JournaledChange, journaled } from '../../core/writes/changeJournal';
+import { type JournaledChange, runWithJournal } from '../../core/writes/changeJournal';
 import type { FormerStates } from '../../core/writes/formerStates';
 import { undoMove } from '../../core/writes/moveKeys';
 import { undoRewrite } from '../../core/writes/rewriteValues';
@@ -56,7 +56,7 @@ export function undoChange(target: UndoTarget, write: UndoableWrite): UndoChange
       // The writer compares the connection with the settings that the question has named.
       const store = await writer({ ...cluster, configuration });
       const options = { states, signal, codec: valueCodec(target, connectionId) };
-      const result = await journaled(store, journalEntry(connectionId, write, task), () =>
+      const result = await runWithJournal(store, journalEntry(connectionId, write, task), () =>
         takeBack({ store, reader: cluster.reader }, write, options),
       );
       const { restored, conflicts, failed, unknown } = result;

@@ -3,7 +3,7 @@ import { prefixRange } from '../../core/base/keyRange';
 import type { CallOptions } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { AppliedChange } from '../../core/writes/applyChanges';
-import { journaled } from '../../core/writes/changeJournal';
+import { runWithJournal } from '../../core/writes/changeJournal';
 import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '../../core/writes/rewriteValues';
 import { keysText, numberText } from '../../report/messageText';
 import type { ApplyContext } from '../clusterChange';
@@ -57,7 +57,7 @@ export async function replacementChange(
   });
   const apply = async ({ signal, progress, writer }: ApplyContext): Promise<ChangeOutcome> => {
     const sides = { store: await writer(cluster), reader: await reader() };
-    const report = await journaled(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
+    const report = await runWithJournal(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
       rewriteValues(sides, request, rewrite, {
         signal,
         keepsValues: keepsValues(request),

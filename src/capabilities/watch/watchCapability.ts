@@ -3,7 +3,7 @@ import { presentItems } from '../../core/base/collections';
 import { interleave } from '../../core/base/concurrency';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyRange';
-import { later } from '../../core/base/keyValue';
+import { laterRevision } from '../../core/base/keyValue';
 import { count, type Shape, type ShapeType } from '../../core/base/shape';
 import type { WatchEvent, WatchUpdate } from '../../core/etcd/watchKeys';
 import { settleAsFact } from '../../core/health/healthFacts';
@@ -100,12 +100,12 @@ async function* watch(
       for (const update of updates) {
         if (update.type === 'put' || update.type === 'delete') {
           const { key, value, previous, modRevision: revision, version } = update;
-          reached[index] = later(reached[index] ?? 0n, revision);
+          reached[index] = laterRevision(reached[index] ?? 0n, revision);
           const isKnown = previous !== undefined || version === 1n;
           const described = isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context));
           yield createWrite(update, described, since);
         } else if (update.type === 'progress') {
-          reached[index] = later(reached[index] ?? 0n, update.revision);
+          reached[index] = laterRevision(reached[index] ?? 0n, update.revision);
         } else {
           yield describeConnectionState(update, configuration);
         }

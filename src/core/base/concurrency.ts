@@ -93,7 +93,7 @@ export async function* interleave<Item>(
  * Resolves with the first answer that matches, or with undefined if all have arrived and none matches. If none matches
  * and some failed, rejects with the first failure.
  */
-export function firstThat<Answer>(
+export function firstMatchingAnswer<Answer>(
   answers: readonly Promise<Answer>[],
   fits: (answer: Answer) => boolean,
 ): Promise<Answer | undefined> {

@@ -79,7 +79,7 @@ export interface CallOptions {
 export const noValue = emptyBytes;
 
 /** Returns the id of a lease as etcdctl writes it. */
-export function leaseText(id: bigint): string {
+export function formatLeaseId(id: bigint): string {
   return id.toString(16).padStart(16, '0');
 }
 
@@ -88,6 +88,6 @@ export function withoutBytes({ createRevision, modRevision, version, lease }: Ke
 }
 
 /** Returns the higher of two revisions. */
-export function later<Revision extends bigint | undefined>(one: Revision, other: Revision): Revision {
+export function laterRevision<Revision extends bigint | undefined>(one: Revision, other: Revision): Revision {
   return other === undefined || (one !== undefined && one > other) ? one : other;
 }

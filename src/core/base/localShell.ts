@@ -13,6 +13,6 @@ export function usesPowerShell(): boolean {
  * (about_Redirection), so cmd runs the command there.
  * @param command Without double quotes and `%`. Single quotes reach its programs, because cmd does not remove them.
  */
-export function keepingBytes(command: string): string {
+export function withBinaryPipes(command: string): string {
   return usesPowerShell() ? `cmd /c "${command.replaceAll('$', '`$')}"` : command;
 }

@@ -42,7 +42,7 @@ export function keptView(start: number, end: number): Uint8Array {
  * Copies a part of a large message, so that the message can be released. Returns a view without copying if the part is
  * long and makes up more than half of the message.
  */
-export function keptBytes(message: Uint8Array, start: number, end: number): Uint8Array {
+export function copyOutOfMessage(message: Uint8Array, start: number, end: number): Uint8Array {
   const length = end - start;
   if (length <= maxBytesInPiece) {
     const offset = keepPart(message, start, end);
@@ -59,7 +59,7 @@ port2.close();
  * Frees the memory of an array at once, instead of at the next garbage collection. The array must not be used
  * afterwards.
  */
-export function free({ buffer, byteLength }: ArrayBufferView): void {
+export function freeMemory({ buffer, byteLength }: ArrayBufferView): void {
   // A much larger buffer can be shared with other arrays, so it is not freed.
   if (buffer instanceof ArrayBuffer && buffer.byteLength < 2 * byteLength) {
     // Transferring the buffer to a closed port releases it immediately.

@@ -29,7 +29,7 @@ const fileIn = (folder: string) => join(folder, 'process');
  * line.
  * @param pid undefined if it could not be started.
  */
-export async function noteProcess(folder: string, pid: number | undefined): Promise<void> {
+export async function recordFolderProcess(folder: string, pid: number | undefined): Promise<void> {
   await rm(fileIn(folder), { force: true });
   if (pid !== undefined) {
     const file = await createPrivateFile(fileIn(folder));
@@ -122,13 +122,13 @@ export async function removeOwnFolder(path: string): Promise<void> {
 
 /** Deletes the folders in `parent` whose processes ended without deleting them. */
 export async function removeLeftFolders(parent: string): Promise<void> {
-  for (const path of await leftIn(parent)) {
+  for (const path of await findLeftPaths(parent)) {
     await removeOwnFolder(path);
   }
 }
 
 /** Returns the paths in a folder whose processes have ended. */
-export async function leftIn(folder: string): Promise<readonly string[]> {
+export async function findLeftPaths(folder: string): Promise<readonly string[]> {
   const here = await machineMarks();
   const left: string[] = [];
   for (const name of await readdir(folder).catch(() => [])) {

@@ -1,7 +1,7 @@
 /** Paths of files that are on a different machine, or on the standard input. */
 
 /** The name of the standard input among paths. */
-export const pipeName = '-';
+export const stdinPath = '-';
 
 export interface RemotePath {
   /** `[user@]host[:port]`, as for `--ssh`. */
@@ -20,6 +20,6 @@ export function parseRemotePath(location: string): RemotePath | undefined {
 }
 
 /** Returns true if a file must be copied before it can be opened. */
-export function isElsewhere(location: string): boolean {
-  return location === pipeName || parseRemotePath(location) !== undefined;
+export function isRemoteOrPipe(location: string): boolean {
+  return location === stdinPath || parseRemotePath(location) !== undefined;
 }

@@ -1,5 +1,5 @@
 /** Quotes hostile text for a POSIX shell. */
-import { visible } from './visibleText';
+import { visibleText } from './visibleText';
 
 /** Ends single quotes in PowerShell, or is an operator of cmd, which only knows double quotes. */
 const unsafeInSingleQuotes = /(['‘’‚‛&|<>^]+)/;
@@ -10,7 +10,7 @@ const unsafeInSingleQuotes = /(['‘’‚‛&|<>^]+)/;
  * programs, so that a name could add options.
  */
 export function shellWord(given: string): string {
-  const text = visible(given).replaceAll('"', '\uFFFD');
+  const text = visibleText(given).replaceAll('"', '\uFFFD');
   if (/^[\w@+=:,./-]+$/.test(text)) {
     return text;
   }

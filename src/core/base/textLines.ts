@@ -19,7 +19,7 @@ export function lineEndAt(text: string, offset: number): number {
  * Yields the lines that are not empty, with their zero-based number and without their line ending. Empty lines take
  * almost no time: a text can have a million.
  */
-export function* filledLines(text: string): Generator<{ readonly line: number; readonly content: string }> {
+export function* nonEmptyLines(text: string): Generator<{ readonly line: number; readonly content: string }> {
   let line = 0;
   let start = 0;
   for (let offset = 0; offset <= text.length; offset++) {

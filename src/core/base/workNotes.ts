@@ -6,7 +6,7 @@ import { mkdir, rename, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isRecord } from './collections';
-import { leftIn, ownPath } from './ownFolders';
+import { findLeftPaths, ownPath } from './ownFolders';
 import { createPrivateFile, readRegularFile, syncFolder } from './regularFile';
 
 export interface Note {
@@ -41,13 +41,13 @@ export function sharedFolder(name: string): string {
  */
 export async function writeNote(folder: string, content: unknown): Promise<Note> {
   const path = await ownPath(folder);
-  await writeContent(path, content);
+  await writeNoteContent(path, content);
   await syncFolder(folder);
   return noteAt(path);
 }
 
 /** Writes the content of a note to a new file, and creates its folder. It can contain bytes and 64-bit integers. */
-export async function writeContent(path: string, content: unknown): Promise<void> {
+export async function writeNoteContent(path: string, content: unknown): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   const file = await createPrivateFile(path);
   try {
@@ -59,7 +59,7 @@ export async function writeContent(path: string, content: unknown): Promise<void
 }
 
 /** Returns the content of a note; undefined if it is absent, or being written by a process that has just begun. */
-export async function readContent(path: string): Promise<unknown> {
+export async function readNoteContent(path: string): Promise<unknown> {
   try {
     return JSON.parse((await readRegularFile(path, maxBytes)).toString(), fromJson);
   } catch {
@@ -69,7 +69,7 @@ export async function readContent(path: string): Promise<unknown> {
 
 /** Yields the notes in a folder whose processes have ended. */
 export async function* leftNotes(folder: string): AsyncGenerator<LeftNote, void, undefined> {
-  for (const path of await leftIn(folder)) {
+  for (const path of await findLeftPaths(folder)) {
     const take = async () => {
       const own = await ownPath(folder);
       return rename(path, own).then(
@@ -77,7 +77,7 @@ export async function* leftNotes(folder: string): AsyncGenerator<LeftNote, void,
         () => undefined,
       );
     };
-    yield { content: await readContent(path), take, ...noteAt(path) };
+    yield { content: await readNoteContent(path), take, ...noteAt(path) };
   }
 }
 

@@ -6,12 +6,12 @@ import { groupBy } from '../base/collections';
 import type { MemberState } from '../health/memberState';
 import { hideCredentials } from '../kubernetes/hideCredentials';
 import type { NodeProfile } from '../nodes/nodeProfile';
-import type { Cluster } from './diagnosedCluster';
+import type { DiagnosedCluster } from './diagnosedCluster';
 import type { DiagnosticFile } from './diagnosticFile';
 import type { Evidence } from './evidence';
 import type { Finding, RemarkId, Rule, SymptomId } from './finding';
 import { certain } from './finding';
-import { clusterOf } from './internal/assembleCluster';
+import { assembleCluster } from './internal/assembleCluster';
 import { decideStates } from './internal/decideStates';
 import type { UnreadFile } from './internal/readDiagnostics';
 import { readDiagnostics } from './internal/readDiagnostics';
@@ -53,13 +53,13 @@ import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './
 import { differentAuthority, differentData, resetNode, unlistedNode } from './internal/rules/stateRules';
 import { apiServerMismatch, podMismatch, processState } from './internal/rules/staticPodRules';
 import { listUnquotedErrors } from './internal/unquotedErrors';
-import type { Member } from './knownMember';
+import type { KnownMember } from './knownMember';
 import { signalsOf } from './memberRun';
 
 export interface Diagnosis {
-  readonly cluster: Cluster;
+  readonly cluster: DiagnosedCluster;
   /** Of the members that the cluster has now, and of those whose nodes were probed. */
-  readonly states: ReadonlyMap<Member, MemberState>;
+  readonly states: ReadonlyMap<KnownMember, MemberState>;
   /** Only first causes, the gravest first. */
   readonly causes: readonly Finding[];
   readonly symptoms: readonly Finding<SymptomId>[];
@@ -142,7 +142,7 @@ export async function diagnose(
   { now = Date.now(), signal }: { readonly now?: number | undefined; readonly signal?: AbortSignal | undefined } = {},
 ): Promise<Diagnosis> {
   const { files, unread } = await readDiagnostics(diagnostics, signal);
-  const cluster = clusterOf(files, now);
+  const cluster = assembleCluster(files, now);
   const { causes, overruled } = findCauses(cluster);
   const unexplained = symptoms(cluster, causes);
   const current = [...causes, ...unexplained];
@@ -193,7 +193,10 @@ function rankCause({ id }: Finding): number {
   return Number(id === 'learner-not-started');
 }
 
-function findCauses(cluster: Cluster): { causes: readonly Finding[]; overruled: readonly Finding<RemarkId>[] } {
+function findCauses(cluster: DiagnosedCluster): {
+  causes: readonly Finding[];
+  overruled: readonly Finding<RemarkId>[];
+} {
   const causes: Finding[] = [];
   for (const rule of presentRules) {
     causes.push(...rule(cluster, causes));

@@ -4,16 +4,16 @@ import type { Evidence } from './evidence';
 import { isAfter, latestOf, minute, second } from './evidence';
 import type { Report } from './internal/logs/currentLines';
 import type { ReadFile } from './internal/readDiagnostics';
-import type { Member } from './knownMember';
+import type { KnownMember } from './knownMember';
 import { initialClusterOf } from './knownMember';
 import type { LiveAnswer } from './liveAnswer';
-import type { Run, Signal } from './memberRun';
-import { endOf, faultsOf, lastAbout, lastOf, signalsOf } from './memberRun';
+import type { MemberRun, Signal } from './memberRun';
+import { findExitLine, findLastSignal, lastAbout, listUnresolvedFaults, signalsOf } from './memberRun';
 
 /** A member that fails to reach a different one at the end of its log. */
 export interface Failure {
-  readonly from: Member;
-  readonly to: Member;
+  readonly from: KnownMember;
+  readonly to: KnownMember;
   readonly signal: Signal;
 }
 
@@ -22,8 +22,8 @@ export interface Failure {
  */
 export type RunState = 'serving' | 'leaderless' | 'starting' | 'down' | 'unknown';
 
-export interface Cluster {
-  readonly members: readonly Member[];
+export interface DiagnosedCluster {
+  readonly members: readonly KnownMember[];
   readonly files: readonly ReadFile[];
   /** The time at which certificates are judged, and that of the last line of any log, in milliseconds since 1970. */
   readonly now: number;
@@ -37,8 +37,8 @@ export interface Cluster {
   /** The answer whose member list counts, if any member has answered. */
   readonly main: LiveAnswer | undefined;
   /** Undefined if no member list is known. */
-  readonly voters: readonly Member[] | undefined;
-  readonly runStates: ReadonlyMap<Member, RunState>;
+  readonly voters: readonly KnownMember[] | undefined;
+  readonly runStates: ReadonlyMap<KnownMember, RunState>;
   readonly quorum: 'kept' | 'lost' | 'unknown';
 }
 
@@ -52,29 +52,29 @@ export const proberInterval = 6 * second;
  * Returns the run that says how a member is doing: not the last one, if the log ends in the middle of one more failing
  * start.
  */
-export function currentRun({ runs }: Member): Run | undefined {
+export function currentRun({ runs }: KnownMember): MemberRun | undefined {
   const last = runs.at(-1);
   const before = runs.at(-2);
-  const isUndecided = last && !endOf(last) && !lastOf(last, 'ready', 'elected', 'noLeader');
+  const isUndecided = last && !findExitLine(last) && !findLastSignal(last, 'ready', 'elected', 'noLeader');
   return isUndecided &&
     before &&
-    faultsOf(before).length > 0 &&
+    listUnresolvedFaults(before).length > 0 &&
     last.to - last.from <= before.to - before.from + proberInterval
     ? before
     : last;
 }
 
 /** Returns true if a line is among the last of its run. */
-export function isRecent(run: Run, { time }: Evidence, span = minute): boolean {
+export function isRecent(run: MemberRun, { time }: Evidence, span = minute): boolean {
   return time === 0 || run.to - time <= span;
 }
 
-export function memberWithId({ members }: Pick<Cluster, 'members'>, id: string): Member | undefined {
+export function memberWithId({ members }: Pick<DiagnosedCluster, 'members'>, id: string): KnownMember | undefined {
   return members.find(({ ids }) => ids.has(id));
 }
 
 /** Returns true if a member was asked at an address that is known to be its own, and nothing came back. */
-export function isUnresponsive({ refusal, node }: Member): boolean {
+export function isUnresponsive({ refusal, node }: KnownMember): boolean {
   const isSilent = hasCode(
     refusal?.error,
     'connection.timeout',
@@ -85,7 +85,7 @@ export function isUnresponsive({ refusal, node }: Member): boolean {
   return isSilent && node?.flags.size !== 0;
 }
 
-export function lastBreak(run: Run, peer: string): Evidence | undefined {
+export function lastBreak(run: MemberRun, peer: string): Evidence | undefined {
   const breaks = signalsOf(run, 'peerFailed').filter(
     each => each.peer === peer && ['closed', 'cut', 'silent', 'unknownThere'].includes(each.reason ?? ''),
   );
@@ -107,7 +107,7 @@ export function isCalledBy({ from, signal: { peer, last } }: Failure): boolean {
  * Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the diagnostic data
  * does not say.
  */
-export function isAlone({ voters, members }: Cluster, member: Member): boolean | undefined {
+export function isOnlyVoter({ voters, members }: DiagnosedCluster, member: KnownMember): boolean | undefined {
   if (voters) {
     return voters.every(each => each === member);
   }
@@ -117,6 +117,6 @@ export function isAlone({ voters, members }: Cluster, member: Member): boolean |
     : undefined;
 }
 
-export function hasHeardPeer(run: Run): boolean {
-  return faultsOf(run).some(({ last }) => /tocommit\(|already been bootstrapped/.test(last.text));
+export function hasHeardPeer(run: MemberRun): boolean {
+  return listUnresolvedFaults(run).some(({ last }) => /tocommit\(|already been bootstrapped/.test(last.text));
 }

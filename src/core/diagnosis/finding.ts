@@ -1,10 +1,10 @@
 /** What a diagnosis finds: causes, symptoms and remarks. */
 
 import type { Advisory } from '../health/advisories';
-import type { Cluster } from './diagnosedCluster';
+import type { DiagnosedCluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
 import type { Fault, Reason } from './internal/logs/reasons';
-import type { Member } from './knownMember';
+import type { KnownMember } from './knownMember';
 import type { Period } from './memberRun';
 import type { ProgramMessageId } from './programMessages';
 
@@ -98,7 +98,7 @@ export type RemarkId =
 export interface Finding<Id extends string = CauseId> {
   readonly id: Id;
   /** Those at fault; none for a client, or for the cluster as a whole. */
-  readonly members: readonly Member[];
+  readonly members: readonly KnownMember[];
   /** `likely` if the same lines can have a different cause. */
   readonly certainty: 'certain' | 'likely';
   readonly evidence: readonly Evidence[];
@@ -121,7 +121,7 @@ export interface Finding<Id extends string = CauseId> {
  * report.
  */
 export type Rule<Id extends string = CauseId> = (
-  cluster: Cluster,
+  cluster: DiagnosedCluster,
   earlier: readonly Finding[],
 ) => readonly Finding<Id>[];
 
@@ -130,7 +130,7 @@ type Lines = readonly (Evidence | undefined)[];
 
 export function certain<Id extends string>(
   id: Id,
-  members: readonly Member[],
+  members: readonly KnownMember[],
   lines: Lines,
   details: Details = {},
 ): Finding<Id> {
@@ -145,7 +145,7 @@ export function certain<Id extends string>(
 
 export function likely<Id extends string>(
   id: Id,
-  members: readonly Member[],
+  members: readonly KnownMember[],
   lines: Lines,
   details: Details = {},
 ): Finding<Id> {
@@ -165,7 +165,7 @@ const harmless: readonly CauseId[] = [
 ];
 
 /** Returns true if one of the causes explains why a member is down or cut off. Without a member: why any is. */
-export function isExplained(causes: readonly Finding[], member?: Member): boolean {
+export function isExplained(causes: readonly Finding[], member?: KnownMember): boolean {
   return causes.some(({ id, members }) => !harmless.includes(id) && (!member || members.includes(member)));
 }
 
@@ -188,7 +188,7 @@ const obstacles =
   /^(?:manifest-(?:duplicate|invalid)|cert-|ca-differs|disk-f|data-dir-(?:not|read|perm)|unknown-flag|env-shadows|invalid-flags|listen-name|port-in-use|settings-|probe-port|data-of-newer|v2-data)/;
 
 /** @param exception Causes that do not count. */
-export function hasObstacle(causes: readonly Finding[], member: Member, exception?: RegExp): boolean {
+export function hasObstacle(causes: readonly Finding[], member: KnownMember, exception?: RegExp): boolean {
   const isObstacle = (id: CauseId) => obstacles.test(id) || (id === 'address-changed' && !member.answer);
   return causes.some(({ id, members }) => members.includes(member) && isObstacle(id) && !exception?.test(id));
 }

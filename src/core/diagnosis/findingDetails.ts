@@ -2,20 +2,20 @@
 
 import { groupBy } from '../base/collections';
 import { refusedFlags } from '../operations/etcdFlags';
-import type { Cluster } from './diagnosedCluster';
+import type { DiagnosedCluster } from './diagnosedCluster';
 import type { Evidence } from './evidence';
 import type { ReadFile } from './internal/readDiagnostics';
-import type { Member } from './knownMember';
+import type { KnownMember } from './knownMember';
 import { factOnNode } from './knownMember';
 import type { DataDirectory } from './memberDirectory';
-import type { Cost, Run } from './memberRun';
+import type { Cost, MemberRun } from './memberRun';
 
 export const defaultQuota = 2 * 1024 ** 3;
 
 /** Returns what took longest in the logs, by the range of keys or by the address of the client. */
-export function costsOf(
-  { members }: Pick<Cluster, 'members'>,
-  costs: (run: Run) => ReadonlyMap<string, Cost>,
+export function findSlowestRequests(
+  { members }: Pick<DiagnosedCluster, 'members'>,
+  costs: (run: MemberRun) => ReadonlyMap<string, Cost>,
 ): readonly (Cost & { readonly name: string })[] {
   const sums = new Map<string, Cost>();
   for (const [name, cost] of members.flatMap(({ runs }) => runs).flatMap(run => [...costs(run)])) {
@@ -30,13 +30,13 @@ export function costsOf(
 export const defaultPeerUrl = 'http://localhost:2380';
 
 /** Returns the release that a member runs, such as `3.6.2`: by its answer, its last start, or its image. */
-export function findVersion({ answer, runs, files }: Member): string | undefined {
+export function findVersion({ answer, runs, files }: KnownMember): string | undefined {
   const ofImage = files.find(({ settings }) => settings?.version)?.settings?.version;
   return answer?.version ?? (runs.at(-1)?.version || ofImage);
 }
 
 /** Returns the databases on the node of a member that are not in its data directory. */
-export function findUnusedDatabases(member: Member): readonly Evidence[] {
+export function findUnusedDatabases(member: KnownMember): readonly Evidence[] {
   const { node } = member;
   return (node?.flags.has('data-dir') ? node.databases : [])
     .filter(({ path }) => path !== `${node?.dataDirectory}/member/snap/db`)
@@ -44,7 +44,7 @@ export function findUnusedDatabases(member: Member): readonly Evidence[] {
 }
 
 /** Returns the flags of a member that its release does not know. etcd itself names only the first. */
-export function refusedFlagsOf({ files, runs }: Member, named?: string) {
+export function refusedFlagsOf({ files, runs }: KnownMember, named?: string) {
   const flags = files.flatMap(({ settings }) => settings?.settings ?? []).filter(({ form }) => form === 'flag');
   const text = [...flags.map(({ name, value }) => `--${name}=${value}`), named ? `--${named}` : ''].join('\n');
   const removedIn = (minor: number) => refusedFlags(text, { from: '', to: `3.${minor}`, isDowngrade: false });
@@ -64,7 +64,7 @@ export function refusedFlagsOf({ files, runs }: Member, named?: string) {
  * Returns a file whose database says that the member of a data directory was removed. A member that was stopped before
  * does not know.
  */
-export function witnessOfRemoval(files: readonly ReadFile[], { log }: DataDirectory): ReadFile | undefined {
+export function findProofOfRemoval(files: readonly ReadFile[], { log }: DataDirectory): ReadFile | undefined {
   return files.find(
     ({ directory }) =>
       typeof directory?.database === 'object' && log && directory.database.removedMembers.includes(log.memberId),
@@ -75,7 +75,7 @@ export function witnessOfRemoval(files: readonly ReadFile[], { log }: DataDirect
  * Returns the nodes with the CA of the cluster, and those with a different one; undefined if they agree, or if neither
  * side is larger.
  */
-export function compareAuthorities(members: readonly Member[]) {
+export function compareAuthorities(members: readonly KnownMember[]) {
   const found = members.flatMap(member => {
     const authority = member.node?.certificates.find(({ role }) => role === 'ca');
     return authority ? [{ member, ...authority }] : [];

@@ -6,30 +6,34 @@ import { isIP } from 'node:net';
 import { presentItems } from '../base/collections';
 import { assumeSetup, distributionOf, identifySystem, recognizeSystem } from '../nodes/distributions';
 import type { ClientFiles, NodeSetup } from '../nodes/nodeSetup';
-import { blanks } from '../nodes/nodeSetup';
+import { setupPlaceholders } from '../nodes/nodeSetup';
 import { hostOf } from '../nodes/urlParts';
-import type { Cluster } from './diagnosedCluster';
-import type { Member } from './knownMember';
+import type { DiagnosedCluster } from './diagnosedCluster';
+import type { KnownMember } from './knownMember';
 import { flagOf, peerUrlOf } from './knownMember';
 import { signalsOf } from './memberRun';
 
 /** Returns what is known of a member, or else of the first other one. */
 function findAmong<T>(
-  cluster: Cluster,
-  member: Member | undefined,
-  read: (member: Member) => T | undefined,
+  cluster: DiagnosedCluster,
+  member: KnownMember | undefined,
+  read: (member: KnownMember) => T | undefined,
 ): T | undefined {
   return presentItems([member, ...cluster.members])
     .map(read)
     .find(value => value !== undefined);
 }
 
-export function inferFlag(cluster: Cluster, member: Member | undefined, name: string): string | undefined {
+export function inferFlag(
+  cluster: DiagnosedCluster,
+  member: KnownMember | undefined,
+  name: string,
+): string | undefined {
   return findAmong(cluster, member, each => flagOf(each, name));
 }
 
 /** @param member Undefined for any member. */
-export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSetup {
+export function inferSetup(cluster: DiagnosedCluster, member: KnownMember | undefined): NodeSetup {
   const system = chooseSystem(cluster, member);
   const { isPlainEtcd, startedBy } = distributionOf({ system });
   const { node } = member ?? {};
@@ -44,12 +48,12 @@ export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSe
     dataDirectory: directory?.startsWith('/') ? directory.replace(/(?<=.)\/+$/, '') : undefined,
     endpoint: node?.flags.size ? node.endpoint : endpoint,
     client: isPlainEtcd ? inferClient(cluster, member, endpoint) : undefined,
-    unit: startedBy === 'unit' ? (findAmong(cluster, member, inferUnit) ?? blanks.unit) : undefined,
+    unit: startedBy === 'unit' ? (findAmong(cluster, member, inferUnit) ?? setupPlaceholders.unit) : undefined,
   });
 }
 
 /** Returns the client URL of a member. If it is unknown, it probably has the scheme and the port of the others. */
-export function inferEndpoint(cluster: Cluster, member: Member): string | undefined {
+export function inferEndpoint(cluster: DiagnosedCluster, member: KnownMember): string | undefined {
   const host = hostOf(peerUrlOf(member));
   const pattern =
     inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0] ??
@@ -62,7 +66,7 @@ export function inferEndpoint(cluster: Cluster, member: Member): string | undefi
  * A log alone is named after its file, its container or etcd's default. Several logs must be told apart by whatever
  * names they have.
  */
-function inferHost({ members }: Cluster, member: Member): string {
+function inferHost({ members }: DiagnosedCluster, member: KnownMember): string {
   const { name, node, isNamed, runs } = member;
   const isLogged = runs.some(({ origin, program }) => origin === name && (program !== 'container' || isIP(name)));
   const isOneOfSeveral = members.some(other => other !== member && other.runs.length + other.files.length > 0);
@@ -71,14 +75,14 @@ function inferHost({ members }: Cluster, member: Member): string {
   return isHost || isOneOfSeveral ? name : '';
 }
 
-function chooseSystem(cluster: Cluster, member: Member | undefined): NodeSetup['system'] {
+function chooseSystem(cluster: DiagnosedCluster, member: KnownMember | undefined): NodeSetup['system'] {
   // A bundle has the files of any program. Those with a log of etcd say more.
   const withLogs = cluster.files.filter(({ runs }) => runs.length > 0);
   const shown = (withLogs.length > 0 ? withLogs : cluster.files).find(({ signs }) => signs?.system)?.signs?.system;
   return findAmong(cluster, member, inferSystem) ?? shown ?? 'other';
 }
 
-function inferSystem(member: Member): NodeSetup['system'] | undefined {
+function inferSystem(member: KnownMember): NodeSetup['system'] | undefined {
   const programs = member.runs.map(({ program }) => program);
   return (
     (member.node && identifySystem(member.node)) ??
@@ -95,7 +99,7 @@ function inferSystem(member: Member): NodeSetup['system'] | undefined {
  * A node can have a second etcd, for Events. The driver checks that the unit has the peer URL and the data directory of
  * the member.
  */
-function inferUnit({ node, runs, files }: Member): string | undefined {
+function inferUnit({ node, runs, files }: KnownMember): string | undefined {
   if (node?.launcher?.kind === 'unit') {
     return node.launcher.service;
   }
@@ -106,7 +110,7 @@ function inferUnit({ node, runs, files }: Member): string | undefined {
   return texts.map(text => /(?:^|[ /])(\w[\w@.-]{0,100})\.service(?::|$)/.exec(text)?.[1]).find(Boolean);
 }
 
-function inferClient(cluster: Cluster, member: Member | undefined, endpoint = ''): ClientFiles {
+function inferClient(cluster: DiagnosedCluster, member: KnownMember | undefined, endpoint = ''): ClientFiles {
   const { node } = member ?? {};
   // k0s writes the flags of etcd to no file, but has a client certificate in a known place.
   if (node?.flags.size === 0 && node.client.certificateFile && endpoint.startsWith('https')) {

@@ -9,17 +9,17 @@ import { factIn } from './evidence';
 import type { ListedMember } from './internal/files/pastedOutput';
 import type { ReadFile } from './internal/readDiagnostics';
 import type { Inquiry, LiveAnswer } from './liveAnswer';
-import type { Run } from './memberRun';
+import type { MemberRun } from './memberRun';
 import { isLiteral } from './settingsFile';
 
-export interface Member {
+export interface KnownMember {
   /** Its name, or else what is known of it: a folder, a host or an ID. It is hostile text. */
   name: string;
   isNamed: boolean;
   /** All IDs that it has had. A restore or a replacement gives it a new one. */
   readonly ids: Set<string>;
   /** Oldest first; none if its log is not given. */
-  runs: Run[];
+  runs: MemberRun[];
   /** Its files other than logs. */
   readonly files: ReadFile[];
   /** The peer URL that the others have for it. */
@@ -41,7 +41,7 @@ export interface Member {
 export const maxMembers = 40;
 
 /** Returns a setting of a member: from the probe of its node, from its last start, or else from its files. */
-export function flagOf({ runs, files, node }: Member, name: string): string | undefined {
+export function flagOf({ runs, files, node }: KnownMember, name: string): string | undefined {
   const written = files
     .flatMap(({ settings }) => settings?.settings ?? [])
     .find(each => each.name === name && isLiteral(each.value));
@@ -50,20 +50,20 @@ export function flagOf({ runs, files, node }: Member, name: string): string | un
 }
 
 /** Returns the peer URL that a member is started with. */
-export function ownPeerUrl(member: Member): string | undefined {
+export function ownPeerUrl(member: KnownMember): string | undefined {
   return flagOf(member, 'initial-advertise-peer-urls')?.split(',')[0];
 }
 
-export function peerUrlOf(member: Member): string | undefined {
+export function peerUrlOf(member: KnownMember): string | undefined {
   return ownPeerUrl(member) ?? member.listedUrl ?? initialClusterOf(member).find(([name]) => name === member.name)?.[1];
 }
 
-export function idOf({ runs, ids, listed }: Member): string | undefined {
+export function idOf({ runs, ids, listed }: KnownMember): string | undefined {
   return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
 }
 
 /** Returns what the probe has found at a path of the node of a member. */
-export function factOnNode({ node }: Member, path: string, text = ''): Evidence {
+export function factOnNode({ node }: KnownMember, path: string, text = ''): Evidence {
   return factIn(`${node?.folder.slice(0, -1)}${path}`, text);
 }
 
@@ -71,11 +71,11 @@ export function factOnNode({ node }: Member, path: string, text = ''): Evidence 
  * Returns the evidence that the node of a member runs no etcd. A killed process logs nothing, so only this shows that
  * it is gone.
  */
-export function absenceOf(member: Member): Evidence | undefined {
+export function absenceOf(member: KnownMember): Evidence | undefined {
   return member.node?.isRunning === false ? factOnNode(member, '/proc', 'no etcd process') : undefined;
 }
 
-export function certificatesOf(member: Member): readonly FoundCertificate[] {
+export function certificatesOf(member: KnownMember): readonly FoundCertificate[] {
   const all = member.files.flatMap(({ name, certificates, port }) =>
     port?.certificate
       ? [certificateOf(port.certificate, port.side === 'peer' ? 'peer' : 'server', name)]
@@ -90,7 +90,7 @@ export function certificatesOf(member: Member): readonly FoundCertificate[] {
 }
 
 /** Returns the entries of `--initial-cluster`. */
-export function initialClusterOf(member: Member): readonly (readonly [name: string, url: string])[] {
+export function initialClusterOf(member: KnownMember): readonly (readonly [name: string, url: string])[] {
   return parseInitialCluster(flagOf(member, 'initial-cluster'));
 }
 

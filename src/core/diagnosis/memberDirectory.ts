@@ -38,7 +38,7 @@ export function preventsStart(problem: DirectoryProblem | undefined): boolean {
 /**
  * Returns the copy with the newest entries, as Raft compares logs: by the term of the last entry, then by its index.
  */
-export function newestOf(directories: readonly DataDirectory[]): DataDirectory | undefined {
+export function findNewestDirectory(directories: readonly DataDirectory[]): DataDirectory | undefined {
   const logs = directories.flatMap(directory => (directory.log ? [{ directory, ...directory.log }] : []));
   const isOneCluster = logs.length > 1 && logs.every(({ clusterId }) => clusterId === logs[0]?.clusterId);
   return isOneCluster

@@ -76,7 +76,7 @@ export interface Cost {
 }
 
 /** What a log says about one process of etcd, or about a program around it. */
-export interface Run {
+export interface MemberRun {
   readonly file: string;
   /** As in `LogLine`. */
   readonly origin: string;
@@ -115,25 +115,28 @@ export interface Run {
   readonly callers: Map<string, Cost>;
 }
 
-export function signalsOf(run: Pick<Run, 'signals'> | undefined, ...kinds: readonly SignalKind[]): Signal[] {
+export function signalsOf(run: Pick<MemberRun, 'signals'> | undefined, ...kinds: readonly SignalKind[]): Signal[] {
   return [...(run?.signals.values() ?? [])].filter(({ kind }) => kinds.includes(kind));
 }
 
 /** Returns the last line of some kinds. */
-export function lastOf(run: Pick<Run, 'signals'> | undefined, ...kinds: readonly SignalKind[]): Evidence | undefined {
+export function findLastSignal(
+  run: Pick<MemberRun, 'signals'> | undefined,
+  ...kinds: readonly SignalKind[]
+): Evidence | undefined {
   return latestOf(signalsOf(run, ...kinds).map(({ last }) => last));
 }
 
 /** Returns the last line of a kind about a member. */
-export function lastAbout(run: Run, peer: string, kind: SignalKind): Evidence | undefined {
+export function lastAbout(run: MemberRun, peer: string, kind: SignalKind): Evidence | undefined {
   return latestOf(signalsOf(run, kind).map(signal => (signal.peer === peer ? signal.last : undefined)));
 }
 
 /** Returns the faults that the process has not recovered from, the first one first. */
-export function faultsOf(run: Run | undefined): readonly Signal[] {
-  const progress = lastOf(run, 'ready', 'elected');
-  const opened = lastOf(run, 'opened', 'identity');
-  const work = lastOf(run, 'slowRequest', 'compacted', 'connected', 'elected', 'ready')?.time ?? 0;
+export function listUnresolvedFaults(run: MemberRun | undefined): readonly Signal[] {
+  const progress = findLastSignal(run, 'ready', 'elected');
+  const opened = findLastSignal(run, 'opened', 'identity');
+  const work = findLastSignal(run, 'slowRequest', 'compacted', 'connected', 'elected', 'ready')?.time ?? 0;
   // A process that works long after a line has not ended with it.
   const faults = signalsOf(run, 'fault').filter(({ last }) => last.time === 0 || work - last.time < 30 * second);
   return faults.filter(({ reason, last, detail }) =>
@@ -145,18 +148,21 @@ export function faultsOf(run: Run | undefined): readonly Signal[] {
 }
 
 /** Returns the line with which a process ends, if the log has one. */
-export function endOf(run: Run | undefined): Evidence | undefined {
+export function findExitLine(run: MemberRun | undefined): Evidence | undefined {
   return (
-    faultsOf(run)[0]?.first ?? lastOf(run, 'killed') ?? lastOf(run, 'stopSignal') ?? lastOf(run, 'exited', 'closing')
+    listUnresolvedFaults(run)[0]?.first ??
+    findLastSignal(run, 'killed') ??
+    findLastSignal(run, 'stopSignal') ??
+    findLastSignal(run, 'exited', 'closing')
   );
 }
 
 /** Returns true if the last thing that a process says about its leader is that it has none. */
-export function isLeaderless(run: Run | undefined): boolean {
-  return isAfter(lastOf(run, 'noLeader'), lastOf(run, 'elected', 'ready'));
+export function isLeaderless(run: MemberRun | undefined): boolean {
+  return isAfter(findLastSignal(run, 'noLeader'), findLastSignal(run, 'elected', 'ready'));
 }
 
-export function newRun(place: Pick<Run, 'file' | 'origin' | 'program' | 'hasStart'>): Run {
+export function newRun(place: Pick<MemberRun, 'file' | 'origin' | 'program' | 'hasStart'>): MemberRun {
   const collections = {
     flags: new Map(),
     peerUrls: new Map(),
@@ -168,7 +174,7 @@ export function newRun(place: Pick<Run, 'file' | 'origin' | 'program' | 'hasStar
 }
 
 /** Returns a run that continues in a different file, because its log was rotated. */
-export function joinedRuns(earlier: Run, later: Run): Run {
+export function joinedRuns(earlier: MemberRun, later: MemberRun): MemberRun {
   const signals = new Map(earlier.signals);
   for (const [key, signal] of later.signals) {
     const { first = signal.first, count = 0, total = 0, longest = 0 } = signals.get(key) ?? {};
@@ -193,8 +199,8 @@ export function joinedRuns(earlier: Run, later: Run): Run {
 }
 
 /** Joins spans, which are in the order of their starts, if they are less than `gap` apart. */
-export function mergedSpans(spans: Run['slowSpans'], gap: number): Run['slowSpans'] {
-  const merged: Run['slowSpans'] = [];
+export function mergedSpans(spans: MemberRun['slowSpans'], gap: number): MemberRun['slowSpans'] {
+  const merged: MemberRun['slowSpans'] = [];
   for (const [from, to] of spans) {
     const last = merged.at(-1);
     if (last && from - last[1] < gap) {

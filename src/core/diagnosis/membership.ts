@@ -5,27 +5,27 @@
 import { groupBy } from '../base/collections';
 import type { ComparedData, Divergence } from '../health/memberState';
 import { doesMajorityAgree, findDivergedMembers, isMajority } from '../health/memberState';
-import type { Cluster } from './diagnosedCluster';
-import type { Member } from './knownMember';
+import type { DiagnosedCluster } from './diagnosedCluster';
+import type { KnownMember } from './knownMember';
 import { initialClusterOf, peerUrlOf } from './knownMember';
 import type { LiveAnswer } from './liveAnswer';
 import { isEmptyMember } from './liveAnswer';
 
 /** Returns true if a member serves an empty cluster of its own, beside other members. */
-export function isFounder({ members }: Cluster, member: Member): boolean {
+export function servesEmptyCluster({ members }: DiagnosedCluster, member: KnownMember): boolean {
   const { answer } = member;
   const hasOthers = members.some(other => other !== member && (other.node || other.answer));
   return answer !== undefined && isEmptyMember(answer) && answer.members.length === 1 && hasOthers;
 }
 
 /** Returns the answer with the current member list; undefined if only a founder has answered, or nobody. */
-export function findMemberList(cluster: Cluster): LiveAnswer | undefined {
+export function findMemberList(cluster: DiagnosedCluster): LiveAnswer | undefined {
   const { members, main } = cluster;
-  return members.some(member => member.answer === main && isFounder(cluster, member)) ? undefined : main;
+  return members.some(member => member.answer === main && servesEmptyCluster(cluster, member)) ? undefined : main;
 }
 
 /** Without a current member list, every member counts as listed. */
-export function findListing(cluster: Cluster, { listed }: Member): 'voter' | 'learner' | 'unlisted' {
+export function findListing(cluster: DiagnosedCluster, { listed }: KnownMember): 'voter' | 'learner' | 'unlisted' {
   const list = findMemberList(cluster);
   if (list && !(listed && list.members.includes(listed))) {
     return 'unlisted';
@@ -34,32 +34,32 @@ export function findListing(cluster: Cluster, { listed }: Member): 'voter' | 'le
 }
 
 /** Returns true if a member that is not listed names a listed one, or is named by one. */
-export function isRelated(cluster: Cluster, member: Member): boolean {
-  const listPeerUrls = (each: Member) => [
+export function isRelated(cluster: DiagnosedCluster, member: KnownMember): boolean {
+  const listPeerUrls = (each: KnownMember) => [
     ...initialClusterOf(each).map(([, url]) => url),
     ...(each.answer?.members.map(({ peerUrl }) => peerUrl) ?? []),
   ];
-  const names = (from: Member, to: Member) => listPeerUrls(from).includes(peerUrlOf(to) ?? '');
+  const names = (from: KnownMember, to: KnownMember) => listPeerUrls(from).includes(peerUrlOf(to) ?? '');
   return cluster.members.some(
     other => findListing(cluster, other) !== 'unlisted' && (names(member, other) || names(other, member)),
   );
 }
 
 /** Returns true if the node of a member has nothing that starts etcd, while those of the others do. */
-export function isReset({ members }: Cluster, member: Member): boolean {
+export function isReset({ members }: DiagnosedCluster, member: KnownMember): boolean {
   const node = member.node ?? member.emptyNode;
   const isBare = node?.isComplete && node.isRunning === false && !node.launcher && node.flags.size === 0;
   return isBare === true && !member.answer && members.some(other => other.node?.launcher);
 }
 
 /** Returns the members that answer with different data than the majority, or that an alarm accuses of it. */
-export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Divergence> {
+export function findDifferentData(cluster: DiagnosedCluster): ReadonlyMap<KnownMember, Divergence> {
   const list = findMemberList(cluster);
   if (!list) {
     return new Map();
   }
-  const separate = cluster.members.filter(member => member.answer && isSeparate(member.answer, list));
-  const compared = new Map<Member, ComparedData>();
+  const separate = cluster.members.filter(member => member.answer && isSplitOff(member.answer, list));
+  const compared = new Map<KnownMember, ComparedData>();
   for (const member of cluster.members) {
     const { answer, listed } = member;
     if (listed && list.members.includes(listed) && !separate.includes(member)) {
@@ -80,7 +80,7 @@ export function findDifferentData(cluster: Cluster): ReadonlyMap<Member, Diverge
  * Returns true if a majority agrees against some members. Without any answer, those whose logs report no difference
  * count.
  */
-export function areOutvoted(cluster: Cluster, diverged: readonly Member[]): boolean {
+export function areOutvoted(cluster: DiagnosedCluster, diverged: readonly KnownMember[]): boolean {
   const voters = cluster.voters ?? cluster.members;
   const others = voters.filter(voter => !diverged.includes(voter));
   if (!cluster.main) {
@@ -94,12 +94,12 @@ export function areOutvoted(cluster: Cluster, diverged: readonly Member[]): bool
 }
 
 /** `--force-new-cluster` splits a cluster, and keeps its ID. */
-export function isSeparate(answer: LiveAnswer, list: LiveAnswer): boolean {
+export function isSplitOff(answer: LiveAnswer, list: LiveAnswer): boolean {
   return answer.clusterId !== list.clusterId || (answer.members.length === 1 && list.members.length > 1);
 }
 
 /** Returns the members whose hashes say nothing, because they have compacted to a different revision than most. */
-export function listIncomparable({ members }: Cluster): readonly Member[] {
+export function listIncomparableMembers({ members }: DiagnosedCluster): readonly KnownMember[] {
   const hashed = members.filter(({ answer }) => answer?.hash);
   const groups = [...groupBy(hashed, ({ answer }) => answer?.hash?.compactRevision).values()];
   return groups
@@ -109,8 +109,9 @@ export function listIncomparable({ members }: Cluster): readonly Member[] {
 }
 
 /** Returns true if the hashes of some members show whether they have the same data. */
-export function areCompared(cluster: Cluster, members: readonly Member[]): boolean {
+export function areHashesCompared(cluster: DiagnosedCluster, members: readonly KnownMember[]): boolean {
   return (
-    members.length === 1 || (members.every(({ answer }) => answer?.hash) && listIncomparable(cluster).length === 0)
+    members.length === 1 ||
+    (members.every(({ answer }) => answer?.hash) && listIncomparableMembers(cluster).length === 0)
   );
 }

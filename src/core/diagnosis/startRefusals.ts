@@ -40,12 +40,12 @@ const refusals = {
   notGrpc: /unexpected HTTP status code received from server|http2: frame too large|received unexpected content-type/,
 } as const;
 
-export type Refusal = keyof typeof refusals;
+export type StartRefusal = keyof typeof refusals;
 
 /** Programs get these from other servers too. */
-const general: readonly Refusal[] = ['tooManyPings', 'v2', 'httpProxy', 'notGrpc'];
+const general: readonly StartRefusal[] = ['tooManyPings', 'v2', 'httpProxy', 'notGrpc'];
 /** An API server logs these in a healthy cluster. */
-const routine: readonly Refusal[] = ['compacted', 'leaseGone', 'learnerEndpoint'];
+const routine: readonly StartRefusal[] = ['compacted', 'leaseGone', 'learnerEndpoint'];
 
 const anyRefusal = new RegExp(
   Object.values(refusals)
@@ -54,9 +54,9 @@ const anyRefusal = new RegExp(
 );
 
 /** @param isOfKubernetes True for a line of an API server, or of a program that embeds one. */
-export function refusalIn(text: string, isOfKubernetes: boolean): Refusal | undefined {
+export function refusalIn(text: string, isOfKubernetes: boolean): StartRefusal | undefined {
   const found = anyRefusal.test(text)
-    ? (Object.keys(refusals) as Refusal[]).find(name => refusals[name].test(text))
+    ? (Object.keys(refusals) as StartRefusal[]).find(name => refusals[name].test(text))
     : undefined;
   const isUnrelated = found && general.includes(found) && !/etcd|:2379|rpc error/i.test(text);
   return found && !isUnrelated && !(isOfKubernetes && routine.includes(found)) ? found : undefined;

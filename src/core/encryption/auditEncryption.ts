@@ -11,7 +11,7 @@ import {
   type AuditFinding,
   type AuditReport,
   type AuditVerdict,
-  others,
+  otherEntriesName,
   registryOf,
 } from './auditReport';
 import { currentKeyIds } from './currentKeyIds';
@@ -118,7 +118,11 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
     configuration && kmsDecrypt && verify !== 'none'
       ? new PluginSample({ configuration, kmsDecrypt, verify, describeKey })
       : undefined;
-  const tallies = new BoundedMap<TallyEntry>(maxResources, name => ({ isOthers: name === others }), others);
+  const tallies = new BoundedMap<TallyEntry>(
+    maxResources,
+    name => ({ isOthers: name === otherEntriesName }),
+    otherEntriesName,
+  );
   let state = { revision: revision ?? 0n, moves: 0 };
   let lacksValues = false;
   const walk = { revision, signal, sharesMemory: true, allowsMissingValues: true };
@@ -134,7 +138,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
       const name = described ? groupResourceText(described) : nameOfRange(key, prefixes);
       const entry = tallies.get(name);
       entry.tally ??= entry.isOthers
-        ? new ResourceTally(others, undefined, settings)
+        ? new ResourceTally(otherEntriesName, undefined, settings)
         : new ResourceTally(name, described, settings);
       const isWanted = onObjects !== undefined;
       const object = entry.tally.add(keyValue, described, { isWanted, opened: opened?.get(keyValue) });
@@ -162,7 +166,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   );
   const isIncomplete = lacksValues || isIncompleteAt(reader, state.revision);
   const hasOtherRegistries = !isSearchComplete;
-  const isCountedWhole = !all.some(({ name }) => name === others);
+  const isCountedWhole = !all.some(({ name }) => name === otherEntriesName);
   const scope = { prefixes, registries, isComplete: !isIncomplete && !hasOtherRegistries && isCountedWhole };
   const resources = all.map(tally => tally.report());
   const checkPolicy = async (policy: EncryptionPolicy) => {

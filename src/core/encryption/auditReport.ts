@@ -38,7 +38,7 @@ export interface PolicyResult {
 }
 
 /** Represents all resources, keys or namespaces beyond a limit. */
-export const others = '*';
+export const otherEntriesName = '*';
 
 /**
  * `plaintext` if the value is not encrypted, `corrupted` if it is not a valid object, otherwise the provider's name in
@@ -58,8 +58,8 @@ export type UnreadableReason =
   /** The configuration has no key with that name for the resource. */
   | 'noKey'
   /**
-   * The configuration has a key with that name, but it does not decrypt the value: the secret is different, the bytes were
-   * changed, or the value was copied from a different etcd key.
+   * The configuration has a key with that name, but it does not decrypt the value: the secret is different, the bytes
+   * were changed, or the value was copied from a different etcd key.
    */
   | 'wrongKey'
   /** Encrypted, but the configuration does not cover the resource. */
@@ -205,25 +205,34 @@ export type AuditSeverity = 'critical' | 'warning' | 'notice';
 export type AuditFindingCode =
   /** Objects that do not meet the policy; fact `providers`: those that it permits. */
   | 'policyViolated'
-  /** A resource of the policy or the configuration of which not all objects were audited; facts `isKnown`: false if there is no such resource; `isFound`: false if it has no objects. */
+  /**
+   * A resource of the policy or the configuration of which not all objects were audited; facts `isKnown`: false if
+   * there is no such resource; `isFound`: false if it has no objects.
+   */
   | 'policyNotChecked'
   /**
-   * Plaintext objects; fact `nextWrite`: how the API server would store them now: `encrypted`, `plaintext`, `notCovered`,
-   * or `unknown` without a configuration.
+   * Plaintext objects; fact `nextWrite`: how the API server would store them now: `encrypted`, `plaintext`,
+   * `notCovered`, or `unknown` without a configuration.
    */
   | 'plaintextObjects'
   /**
-   * Older revisions in plaintext, of objects that are now encrypted or deleted; facts `freed`: how many are only in free
-   * pages, `revision`: a compaction at this revision removes them, `isFile`: whether a snapshot file was audited.
+   * Older revisions in plaintext, of objects that are now encrypted or deleted; facts `freed`: how many are only in
+   * free pages, `revision`: a compaction at this revision removes them, `isFile`: whether a snapshot file was audited.
    */
   | 'earlierPlaintext'
   /** The audited file is incomplete: objects can be missing. */
   | 'incompleteSource'
   /** The search for API servers ended early, so that there can be more of them. */
   | 'otherRegistries'
-  /** The free pages and write-ahead logs of a live cluster were not checked, because they are not accessible through its API. */
+  /**
+   * The free pages and write-ahead logs of a live cluster were not checked, because they are not accessible through its
+   * API.
+   */
   | 'filesNotChecked'
-  /** The audit read a snapshot of one member; fact `hasLog`: and its write-ahead log. Other members have their own files. */
+  /**
+   * The audit read a snapshot of one member; fact `hasLog`: and its write-ahead log. Other members have their own
+   * files.
+   */
   | 'otherFilesNotChecked'
   /** Plaintext in a write-ahead log. */
   | 'loggedPlaintext'
@@ -232,8 +241,8 @@ export type AuditFindingCode =
   /** Encrypted objects that become plaintext with their next write, because `identity` is first. */
   | 'becomePlaintext'
   /**
-   * Objects that are encrypted with the first provider, a KMS v2 plugin, but with an earlier key of it; fact `keyId`: the
-   * ID of the current key.
+   * Objects that are encrypted with the first provider, a KMS v2 plugin, but with an earlier key of it; fact `keyId`:
+   * the ID of the current key.
    */
   | 'earlierKeyId'
   /** Objects that an API server can probably not read; fact `reason`, see {@link unreadableEvidence}. */
@@ -249,8 +258,8 @@ export type AuditFindingCode =
   /** A key that encrypts objects but is missing from the configuration. */
   | 'missingKey'
   /**
-   * Objects with several key IDs of one plugin, which did not report its current one. Those with earlier IDs have not been
-   * rewritten since.
+   * Objects with several key IDs of one plugin, which did not report its current one. Those with earlier IDs have not
+   * been rewritten since.
    */
   | 'severalKeyIds'
   /** AES-CBC does not detect changed bytes. */
@@ -339,7 +348,7 @@ export function registryOf(key: Uint8Array, registries = registryPrefixes): stri
  * wildcards, and for resources whose directory does not follow from their name, that requires reading the whole
  * registry.
  */
-export function wasReadWhole(text: string, { prefixes, registries, isComplete }: AuditScope): boolean {
+export function wasFullyAudited(text: string, { prefixes, registries, isComplete }: AuditScope): boolean {
   const { resource, group } = groupResourceFrom(text);
   const directory = resource !== '*' && deriveDirectory(resource, group);
   return (

@@ -6,7 +6,7 @@ import { prefixRange } from '../base/keyRange';
 import type { CallOptions } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { LevelChild } from '../keyspace/levelChild';
-import { readTogether } from '../keyspace/limitedReader';
+import { readRangesInBatches } from '../keyspace/limitedReader';
 import { listLevel } from '../keyspace/listLevel';
 import { describeGroupedKey } from '../kubernetes/registryObjects';
 import type { Registries } from '../kubernetes/registryPath';
@@ -86,7 +86,7 @@ export async function registriesWithKeys(
   options?: CallOptions,
 ): Promise<readonly string[]> {
   const requests = registries.map(registry => ({ ...prefixRange(bytesFromText(`${registry}/`)), countOnly: true }));
-  const results = await readTogether(reader, requests, options);
+  const results = await readRangesInBatches(reader, requests, options);
   return registries.filter((_, index) => results[index]?.count);
 }
 

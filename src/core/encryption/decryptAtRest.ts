@@ -2,7 +2,7 @@
 
 import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import type { AtRestNames } from '../kubernetes/atRestLabel';
-import { isEncryptedAtRest, looksStored, readAtRestNames } from '../kubernetes/atRestLabel';
+import { isEncryptedAtRest, looksLikeStoredObject, readAtRestNames } from '../kubernetes/atRestLabel';
 import type { EnvelopeProblem } from './atRestEnvelope';
 import type { EncryptionConfiguration, GroupResource } from './encryptionConfiguration';
 import { groupResourceFrom, resourceOfKey } from './encryptionConfiguration';
@@ -52,8 +52,8 @@ export interface DecryptedValue {
  *   `encryption.malformed` with `reason` (the code of an envelope's problem) and `offset`;
  *   `encryption.unknownProvider`;
  *   `encryption.keyMissing` if the configuration has no key with that name;
- *   `encryption.decryptionFailed` with `reason` (`badTag`, `badPadding`) and `tried`, the number of keys with that name;
- *   `encryption.kmsRequired`, `encryption.kmsFailed`; `cancelled`.
+ *   `encryption.decryptionFailed` with `reason` (`badTag`, `badPadding`) and `tried`, the number of keys with that
+ * name; `encryption.kmsRequired`, `encryption.kmsFailed`; `cancelled`.
  */
 export async function decryptAtRest(
   key: Uint8Array,
@@ -87,7 +87,7 @@ export async function decryptAtRest(
     version,
     keyName,
     authenticated,
-    looksStored: looksStored(plaintext),
+    looksStored: looksLikeStoredObject(plaintext),
     isStale,
     writesPlain,
   };
@@ -97,7 +97,7 @@ export async function decryptAtRest(
 export function provenPlaintext(candidate: LocalCandidate, key: Uint8Array, value: Uint8Array): Uint8Array | undefined {
   const result = openLocally(candidate, key, value);
   // About one in 256 wrong keys for AES-CBC yields valid padding, but the result is not a valid object.
-  const isProven = 'plaintext' in result && (result.authenticated || looksStored(result.plaintext));
+  const isProven = 'plaintext' in result && (result.authenticated || looksLikeStoredObject(result.plaintext));
   return isProven ? result.plaintext : undefined;
 }
 
@@ -117,7 +117,7 @@ function plainValue(value: Uint8Array, { writesPlain }: ResourceKeys): Decrypted
     version: '',
     keyName: '',
     authenticated: false,
-    looksStored: looksStored(value),
+    looksStored: looksLikeStoredObject(value),
     isStale: !writesPlain,
     writesPlain,
   };
@@ -155,7 +155,7 @@ async function openWith(
     const opened = { candidate, result, tried: candidates.length };
     if ('failure' in result) {
       failed ??= opened;
-    } else if (result.authenticated || looksStored(result.plaintext) || candidates.length === 1) {
+    } else if (result.authenticated || looksLikeStoredObject(result.plaintext) || candidates.length === 1) {
       return opened;
     } else {
       doubtful ??= opened;

@@ -4,7 +4,7 @@ import { bytesFromText } from '../base/bytes';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { Registries } from '../kubernetes/registryPath';
 import { findResources, registriesWithKeys, secretsPrefixes } from './auditableResources';
-import { wasReadWhole } from './auditReport';
+import { wasFullyAudited } from './auditReport';
 import { groupResourceFrom, isNeverEncrypted } from './encryptionConfiguration';
 
 /**
@@ -44,6 +44,6 @@ export async function policyPrefixes(
   const prefixes = [...secrets, ...others];
   // For wildcards, and for names that do not tell the directory, only reading everything is a proof.
   const scope = { prefixes, registries: new Set(found), isComplete: true };
-  const isProof = Object.keys(policy).every(name => wasReadWhole(name, scope));
+  const isProof = Object.keys(policy).every(name => wasFullyAudited(name, scope));
   return { prefixes: isProof ? prefixes : found.map(registry => bytesFromText(`${registry}/`)), registries };
 }

@@ -2,7 +2,7 @@
 
 import { bytesFromText } from '../base/bytes';
 import { getOrCreate } from '../base/collections';
-import { hasAt } from '../kubernetes/atRestLabel';
+import { hasPrefixAt } from '../kubernetes/atRestLabel';
 import type { EncryptionConfiguration, EncryptionKey, GroupResource, KmsProvider } from './encryptionConfiguration';
 import { groupResourceText, isLocalProvider, providersOf } from './encryptionConfiguration';
 import type { LocalProviderKind } from './localProviders';
@@ -91,7 +91,7 @@ function findKeys(configuration: EncryptionConfiguration, resource: GroupResourc
 
 /** Returns the candidates whose prefix the value has: several if two providers, or two keys, have the same name. */
 export function candidatesFor(candidates: readonly Candidate[], value: Uint8Array): readonly Candidate[] {
-  return candidates.filter(({ prefix }) => hasAt(value, 0, value.length, prefix));
+  return candidates.filter(({ prefix }) => hasPrefixAt(value, 0, value.length, prefix));
 }
 
 /**

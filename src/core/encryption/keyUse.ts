@@ -11,7 +11,7 @@ import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest, isReadableAtRest } from '../kubernetes/atRestLabel';
 import type { AtRestProvider } from './auditReport';
-import { others } from './auditReport';
+import { otherEntriesName } from './auditReport';
 import { provenPlaintext } from './decryptAtRest';
 import type { EncryptionConfiguration, ResourceKey } from './encryptionConfiguration';
 import { allKeyNames, describeAnyKey, groupResourceText } from './encryptionConfiguration';
@@ -197,7 +197,7 @@ class KeyUseTally {
     if (this.uses.size >= maxUses) {
       // Anyone who writes values can choose the names in them.
       const { isRotated, isFirst } = names;
-      const shared = { resource: others, provider: others, isReadable, isNew, isRotated, isFirst };
+      const shared = { resource: otherEntriesName, provider: otherEntriesName, isReadable, isNew, isRotated, isFirst };
       return this.keep(Object.values(shared).join(' '), shared);
     }
     return this.keep(id, names);
@@ -328,7 +328,7 @@ export async function countKeyUse(
 }
 
 /** Returns how the object is stored that was written last: this is how API servers write now. */
-export function newestUse(uses: readonly KeyUse[]): KeyUse | undefined {
+export function newestKeyUse(uses: readonly KeyUse[]): KeyUse | undefined {
   return uses.toSorted((a, b) => (a.newestRevision < b.newestRevision ? 1 : -1))[0];
 }
 

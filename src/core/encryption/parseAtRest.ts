@@ -2,8 +2,8 @@ import { bytesFromText } from '../base/bytes';
 import {
   type AtRestNames,
   atRestPrefix,
+  listKeyNamePlaces,
   type NamePlaces,
-  otherNames,
   readAtRestNames,
 } from '../kubernetes/atRestLabel';
 import {
@@ -78,7 +78,7 @@ export function readEnvelope(value: Uint8Array, knownNames: readonly Uint8Array[
   }
   const body = bodyOf(names, value);
   // Before a value counts as malformed, its name can be one with colons. A plugin has none in its name.
-  const others = body.problem && provider !== 'kms' ? otherNames(value, names, knownNames) : [];
+  const others = body.problem && provider !== 'kms' ? listKeyNamePlaces(value, names, knownNames) : [];
   const read = others.map(other => ({ names: other, body: bodyOf(other, value) }));
   return read.find(each => !each.body.problem) ?? { names, body };
 }

@@ -4,7 +4,7 @@ import { constants, type X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import { EtcdscopeError } from '../base/errors';
-import { findDistrust, maxSentCertificates } from './internal/tls/verifyServer';
+import { maxSentCertificates, verifyServerCertificate } from './internal/tls/verifyServer';
 import type { TlsMaterial } from './internal/tlsMaterial';
 import { addressOf, type Target } from './transport';
 
@@ -73,14 +73,14 @@ export function connectUnverified({ target, tls, protocol, socket }: TlsConnecti
     // Node ignores this beside a context. It makes VS Code add no authorities (microsoft/vscode-proxy-agent,
     // patchTlsConnect).
     ca: [],
-    // `findDistrust` replaces the verdict of the library.
+    // `verifyServerCertificate` replaces the verdict of the library.
     rejectUnauthorized: false,
   });
 }
 
 /**
  * Starts a handshake, and verifies the server at its end. If the server cannot be trusted, the socket is destroyed with
- * an error of {@link findDistrust} before any data is sent.
+ * an error of {@link verifyServerCertificate} before any data is sent.
  *
  * @param onVerified Use this instead of `secureConnect`, which also fires for a server that is not trusted.
  */
@@ -105,7 +105,7 @@ export function checkServer(socket: TLSSocket, { target, tls }: TlsConnection): 
     ca: tls.ca,
     isSystemCa: tls.isSystemCa,
   };
-  return findDistrust(readSentCertificates(socket), expected);
+  return verifyServerCertificate(readSentCertificates(socket), expected);
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Disposable } from '../base/disposable';
 import { Emitter } from '../base/emitter';
 import { EtcdscopeError, isOutage, throwIfAborted } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
-import { type KeyValue, later, noValue } from '../base/keyValue';
+import { type KeyValue, laterRevision, noValue } from '../base/keyValue';
 import { pause } from '../base/timers';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
@@ -19,7 +19,7 @@ import type { Span } from '../keyspace/spans';
 import { walkSpans } from '../keyspace/walkValues';
 import { followSpans } from './internal/live/followSpans';
 import { type ListedKeys, readKeys } from './internal/live/readKeys';
-import { endsConnection, type ValueBudget, type Watchable, type WatchEvent } from './watchKeys';
+import { isFatalToConnection, type ValueBudget, type Watchable, type WatchEvent } from './watchKeys';
 
 export interface LiveRow<Cells> {
   /** The key in the notation of `keyText`. */
@@ -192,7 +192,7 @@ export class LiveRows<Cells> implements Disposable {
           return;
         }
         this.publish({ kind: 'stale', readAt: this.readAt, error });
-        if (!store || endsConnection(error)) {
+        if (!store || isFatalToConnection(error)) {
           return;
         }
         await pause(retryPause, signal);
@@ -241,7 +241,7 @@ export class LiveRows<Cells> implements Disposable {
       } else if (isNews) {
         await this.put({ key, value: value ?? noValue, modRevision, createRevision, version, lease }, signal);
       }
-      this.currentRevision = later(this.currentRevision, modRevision);
+      this.currentRevision = laterRevision(this.currentRevision, modRevision);
     }
     this.readAt = Date.now();
     if (events.length > 0 || this.state.kind !== 'live') {

@@ -120,7 +120,7 @@ function rangeOf({ prefix, key, rangeEnd }: WatchKeysOptions): KeyRange {
  * Returns true for an error after which the store is of no use. Its connection gets a new one, and its views get new
  * rows.
  */
-export function endsConnection(error: unknown): boolean {
+export function isFatalToConnection(error: unknown): boolean {
   return hasCode(error, 'cluster.replaced', 'connection.closed');
 }
 

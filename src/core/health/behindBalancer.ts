@@ -1,12 +1,12 @@
 import type { MemberFacts } from './healthFacts';
-import { notAsked } from './healthFacts';
+import { notAskedFact } from './healthFacts';
 
 /**
  * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside
  * their network, and silence at their addresses proves nothing. Only a member that works, and is not connected to them,
  * shows that they are down.
  */
-export function behindBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
+export function correctForBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
   const { endpoint } = members.find(({ isEndpointShared }) => isEndpointShared) ?? {};
   if (endpoint === undefined) {
     return members;
@@ -21,7 +21,7 @@ export function behindBalancer(members: readonly MemberFacts[]): readonly Member
     const isDisconnected = peerLists.length > 0 && !peerLists.flat().includes(member.id);
     const status = isDisconnected
       ? { problem: { code: 'cluster.memberDisconnected' as const, facts: { endpoint } } }
-      : notAsked('behindBalancer');
+      : notAskedFact('behindBalancer');
     return { ...member, status };
   });
 }

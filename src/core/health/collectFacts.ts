@@ -16,7 +16,7 @@ import { Deadline } from './deadline';
 import type { MemberStanding } from './hashMembers';
 import { findRevisionGap, hashMembers } from './hashMembers';
 import type { Fact, HealthFacts } from './healthFacts';
-import { known, mapFact, notAsked, settleAsFact } from './healthFacts';
+import { knownFact, mapFact, notAskedFact, settleAsFact } from './healthFacts';
 import type { SampledKeyspace, UnsampledKeyspace } from './internal/kubernetes/keyspaceFacts';
 import { sampleKeyspace, withKeyspace } from './internal/kubernetes/keyspaceFacts';
 import type { SamplingOptions } from './internal/kubernetes/sampling';
@@ -195,7 +195,7 @@ export async function collectKineFacts(
     settleAsFact(oldestRevision(store, key, currentRevision, { signal })),
     skipsKeys ? { reader: store } : sampleKeyspace(store, deadline, signal, isLight ? { maxBytes: maxLightBytes } : {}),
   ]);
-  const absent = notAsked('notWanted');
+  const absent = notAskedFact('notWanted');
   const facts: HealthFacts = {
     takenAt,
     durationMilliseconds: performance.now() - started,
@@ -210,7 +210,9 @@ export async function collectKineFacts(
     alarmList: absent,
     authentication: absent,
     consistency: absent,
-    compaction: mapFact(oldest, revision => known({ currentRevision, compactRevision: revision > 1n ? revision : 0n })),
+    compaction: mapFact(oldest, revision =>
+      knownFact({ currentRevision, compactRevision: revision > 1n ? revision : 0n }),
+    ),
   };
   return withKeyspace(facts, sampled, signal);
 }
@@ -247,7 +249,7 @@ async function copyIfSmall(
   { deadline, signal }: DeadlineOptions,
 ): Promise<Fact<KeyspaceReader | undefined>> {
   if (!status?.databaseSizeInUse || status.leader === 0n) {
-    return known(undefined);
+    return knownFact(undefined);
   }
   const timeoutMilliseconds = Math.ceil(deadline.left * shareForCopy);
   const copying = withinDeadline('', { timeoutMilliseconds, signal }, limited =>
@@ -264,7 +266,7 @@ async function askCluster(
 ): Promise<Pick<HealthFacts, 'alarmList' | 'authentication'>> {
   const member = await choosing;
   if (!member) {
-    const problem = notAsked('memberUnreachable');
+    const problem = notAskedFact('memberUnreachable');
     return { alarmList: problem, authentication: problem };
   }
   const { endpoint, status } = member;
@@ -283,7 +285,7 @@ async function readAlarms(
   { access, deadline, signal }: DeadlineOptions,
 ): Promise<HealthFacts['alarmList']> {
   const asked = await settleAsFact(access.alarms(endpoint, { timeoutMilliseconds: deadline.left, signal }));
-  return mapFact(asked, alarms => known(alarms.map(({ memberId, type }) => ({ memberId, type: alarmType(type) }))));
+  return mapFact(asked, alarms => knownFact(alarms.map(({ memberId, type }) => ({ memberId, type: alarmType(type) }))));
 }
 
 /** A value that is found once or not at all. */

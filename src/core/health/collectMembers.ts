@@ -1,7 +1,7 @@
 /** Asks each member for its facts. */
 
 import { getOrCreate } from '../base/collections';
-import { firstThat } from '../base/concurrency';
+import { firstMatchingAnswer } from '../base/concurrency';
 import { throwIfAborted } from '../base/errors';
 import { findRepeatedLoopback } from '../base/localAddresses';
 import { parseRoute } from '../base/routeName';
@@ -9,12 +9,12 @@ import { sleep } from '../base/timers';
 import type { UnusableAddress } from '../etcd/advertisedAddress';
 import type { EtcdReader } from '../etcd/etcdReader';
 import type { ClusterMember, MemberStatus } from '../etcd/memberStatus';
-import { behindBalancer } from './behindBalancer';
+import { correctForBalancer } from './behindBalancer';
 import { Deadline } from './deadline';
 import type { MemberStanding } from './hashMembers';
 import { findRevisionGap } from './hashMembers';
 import type { ClusterFacts, EndpointFacts, Fact, FirstAnswers, MemberFacts, MemberRole } from './healthFacts';
-import { notAsked } from './healthFacts';
+import { notAskedFact } from './healthFacts';
 import { measureMember, unmeasured } from './internal/members/measureMember';
 import type { EndpointAnswer } from './internal/members/memberList';
 import { EndpointAnswers, firstMemberList, headStart, unlisted, whyUnreached } from './internal/members/memberList';
@@ -229,7 +229,7 @@ class Survey {
       async answer =>
         answer && ((await Promise.race([direct, sleep(this.deadline.atMost(ownAddressMilliseconds))])) ?? answer),
     );
-    return firstThat([direct, shared], answer => answer !== undefined);
+    return firstMatchingAnswer([direct, shared], answer => answer !== undefined);
   }
 
   /** Returns the answer from whichever address of the member answers first. */
@@ -255,7 +255,7 @@ class Survey {
 
   private firstAnswer(urls: readonly string[], fits: (answer: EndpointAnswer) => boolean) {
     const answers = urls.map(url => this.answers.ask(url));
-    return firstThat(answers, fits);
+    return firstMatchingAnswer(answers, fits);
   }
 
   private async describe(
@@ -327,7 +327,7 @@ class Survey {
   /** Returns the only member that an address leads to, if it has answered. */
   private memberAt(url: string): Fact<bigint> | undefined {
     const answer = this.answers.at(url);
-    return answer?.intermediary ? notAsked('sharedEndpoint') : answer?.memberId;
+    return answer?.intermediary ? notAskedFact('sharedEndpoint') : answer?.memberId;
   }
 
   private endpointsOf(
@@ -380,7 +380,7 @@ class Survey {
     const isOnOwnNode = this.repeatedUrls.has(clientUrl) && !routes.some(url => this.answers.at(url)?.intermediary);
     if (own.length === 0 && isOnOwnNode) {
       // What answers there, or fails to, says nothing about this member.
-      return [describe(address.endpoint, false, notAsked('ownNodeOnly'))];
+      return [describe(address.endpoint, false, notAskedFact('ownNodeOnly'))];
     }
     return (own.length > 0 ? own : routes).map(url => describe(url, this.configured.includes(url), this.memberAt(url)));
   }
@@ -401,7 +401,7 @@ class Survey {
   }
 
   private summary(memberList: Fact<readonly ClusterMember[]>, described: readonly MemberFacts[]): ClusterFacts {
-    const found = behindBalancer(described.map(member => this.withLateEndpoints(member)));
+    const found = correctForBalancer(described.map(member => this.withLateEndpoints(member)));
     const members = withSilentHosts(found, this.findUnmatched(found));
     const intermediaries = this.configured.flatMap(url => this.answers.at(url)?.intermediary ?? []);
     const leader = leaderOf(members);
@@ -464,7 +464,7 @@ const maxUrlCharacters = 300;
  */
 function whyNotAsked(reason: UnusableAddress, answer: EndpointAnswer | undefined): Fact<bigint> | undefined {
   const isAvoided = reason === 'unverifiedAddress' || reason === 'tooManyAddresses';
-  return isAvoided && answer ? undefined : notAsked(reason);
+  return isAvoided && answer ? undefined : notAskedFact(reason);
 }
 
 /** A member publishes its name and client URLs when it starts for the first time. */

@@ -1,12 +1,12 @@
 /** Fetches the /metrics of one member from wherever it serves them, and makes sure that they are its own. */
 import { getOrCreate } from '../base/collections';
-import { firstThat } from '../base/concurrency';
+import { firstMatchingAnswer } from '../base/concurrency';
 import type { MemberCallOptions } from '../base/timers';
 import type { MemberReader } from '../etcd/memberAccess';
 import type { HttpAnswer } from '../etcd/memberStatus';
 import type { DeadlineOptions } from './deadline';
 import type { Fact } from './healthFacts';
-import { notAsked, settleAsFact } from './healthFacts';
+import { notAskedFact, settleAsFact } from './healthFacts';
 
 export interface MetricsRequest extends DeadlineOptions {
   /** 0n if it is unknown. */
@@ -47,7 +47,7 @@ export async function fetchMetrics(request: MetricsRequest): Promise<FetchedMetr
   }
   const isOwn = ({ value }: Fact<HttpAnswer>) => value !== undefined && ownerOf(value) === id;
   const others = deadline.hasPassed ? [] : access.metricsAddresses(endpoint);
-  const found = await firstThat(
+  const found = await firstMatchingAnswer(
     others.map(async url => ({ url, answer: await get(url) })),
     ({ answer }) => isOwn(answer),
   );
@@ -55,7 +55,7 @@ export async function fetchMetrics(request: MetricsRequest): Promise<FetchedMetr
     return { ...found, ofClientPort };
   }
   if (!ofClientPort || isForeign(first)) {
-    return { answer: ofClientPort ? notAsked('sharedEndpoint') : first };
+    return { answer: ofClientPort ? notAskedFact('sharedEndpoint') : first };
   }
   const facts = { endpoint, path: '/metrics', status: ofClientPort.status };
   return { answer: { problem: { code: 'call.unsupported', facts } }, ofClientPort };

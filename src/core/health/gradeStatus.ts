@@ -6,11 +6,11 @@ import { hasProvenQuorum } from './quorum';
 const gravity: Readonly<Record<CheckStatus, number>> = { ok: 0, unknown: 1, warning: 2, critical: 3 };
 
 /** Returns the worst of all statuses, with `unknown` ranked worse than `ok`. */
-export function gravestStatus(statuses: readonly CheckStatus[]): CheckStatus {
-  return statuses.reduce<CheckStatus>(graver, 'ok');
+export function worstOfStatuses(statuses: readonly CheckStatus[]): CheckStatus {
+  return statuses.reduce<CheckStatus>(worseStatus, 'ok');
 }
 
-export function graver(a: CheckStatus, b: CheckStatus): CheckStatus {
+export function worseStatus(a: CheckStatus, b: CheckStatus): CheckStatus {
   return gravity[b] > gravity[a] ? b : a;
 }
 

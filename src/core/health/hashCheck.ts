@@ -25,7 +25,7 @@ export function nameOutvoted(facts: HealthFacts): Pick<HashKvMeasures, 'outvoted
  * Compares the members' hashes at one revision. Two hashes are comparable only if both members had compacted to the
  * same revision. Members whose revisions have drifted apart differ whatever their hashes are.
  */
-export const hashKv = defineCheck({
+export const hashCheck = defineCheck({
   id: 'hashKv',
   theme: 'consistency',
   area: 'operation',

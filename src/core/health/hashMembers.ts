@@ -4,7 +4,7 @@ import { bytesFromText } from '../base/bytes';
 import type { KeyspaceHash } from '../etcd/memberStatus';
 import type { DeadlineOptions } from './deadline';
 import type { ConsistencyFacts, Fact, HashFacts, MemberFacts, RevisionGap } from './healthFacts';
-import { known, notAsked, settleAsFact } from './healthFacts';
+import { knownFact, notAskedFact, settleAsFact } from './healthFacts';
 import { leaderOf } from './quorum';
 
 /** A member's status, or the reason why it has none; further answers are pending. */
@@ -39,7 +39,7 @@ const maxAttempts = 3;
  */
 export async function hashMembers(members: readonly MemberStanding[], options: HashOptions): Promise<MemberHashes> {
   const { access, deadline, signal, isSkipped } = options;
-  const refusal = isSkipped ? notAsked('notWanted') : whyNot(members);
+  const refusal = isSkipped ? notAskedFact('notWanted') : whyNot(members);
   if (refusal) {
     return { consistency: refusal, hashes: new Map() };
   }
@@ -59,7 +59,7 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
     const isUneven = new Set(answers.map(({ value }) => value?.compactRevision)).size > 1;
     if (!isUneven || attempt === maxAttempts || deadline.hasPassed) {
       return {
-        consistency: known({ revision }),
+        consistency: knownFact({ revision }),
         hashes: new Map(asked.map(({ id }, index) => [id, factsOf(answers[index] as Fact<KeyspaceHash>)])),
       };
     }
@@ -100,22 +100,22 @@ export async function findRevisionGap(
   return behind.length > 0 ? { revision, behind: behind.map(({ id }) => id) } : undefined;
 }
 
-function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked> | undefined {
+function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAskedFact> | undefined {
   if (members.some(({ isEndpointShared }) => isEndpointShared)) {
-    return notAsked('sharedEndpoint');
+    return notAskedFact('sharedEndpoint');
   }
   const statuses = members.flatMap(({ endpoint, status }) =>
     endpoint !== undefined && status.value ? [status.value] : [],
   );
   if (statuses.length < 2) {
-    return notAsked('nothingToCompare');
+    return notAskedFact('nothingToCompare');
   }
   const size = Math.max(...statuses.map(({ databaseSizeInUse }) => Number(databaseSizeInUse)));
-  return size > maxHashedBytes ? notAsked('databaseTooLarge', { size, limit: maxHashedBytes }) : undefined;
+  return size > maxHashedBytes ? notAskedFact('databaseTooLarge', { size, limit: maxHashedBytes }) : undefined;
 }
 
 function factsOf({ value, problem }: Fact<KeyspaceHash>): Fact<HashFacts> {
-  return value ? known({ hash: value.hash, compactRevision: value.compactRevision }) : { problem };
+  return value ? knownFact({ hash: value.hash, compactRevision: value.compactRevision }) : { problem };
 }
 
 export const anyKey = bytesFromText('health');

@@ -366,7 +366,10 @@ export type NotAskedReason =
   /** An address without TLS, while the connection uses TLS: a token must not be sent unencrypted. */
   | 'plaintextAddress'
   | 'malformedAddress'
-  /** Neither an endpoint of the connection nor verified by TLS: the user's token would go to whichever process listens there. */
+  /**
+   * Neither an endpoint of the connection nor verified by TLS: the user's token would go to whichever process listens
+   * there.
+   */
   | 'unverifiedAddress'
   /** The members advertise more addresses than a connection is allowed to dial. */
   | 'tooManyAddresses'
@@ -400,11 +403,11 @@ export type Fact<Value> =
   | { readonly value: Value; readonly problem?: undefined }
   | { readonly value?: undefined; readonly problem: Problem };
 
-export function known<Value>(value: Value): Fact<Value> {
+export function knownFact<Value>(value: Value): Fact<Value> {
   return { value };
 }
 
-export function notAsked(reason: NotAskedReason, facts: ErrorFacts = {}): { readonly problem: Problem } {
+export function notAskedFact(reason: NotAskedReason, facts: ErrorFacts = {}): { readonly problem: Problem } {
   return { problem: { code: 'notAsked', facts: { reason, ...facts } } };
 }
 
@@ -440,6 +443,6 @@ export function mapFact<From, To>(fact: Fact<From>, map: (value: From) => Fact<T
 }
 
 /** Returns the error behind the problem of a fact. */
-export function errorOf(problem: Problem | undefined): EtcdscopeError | undefined {
+export function errorOfFact(problem: Problem | undefined): EtcdscopeError | undefined {
   return problem && problem.code !== 'notAsked' ? new EtcdscopeError(problem.code, problem.facts) : undefined;
 }

@@ -46,7 +46,7 @@ export class HistogramBuilder {
   }
 }
 
-export function countOf({ counts }: Histogram): number {
+export function countObservations({ counts }: Histogram): number {
   return counts.at(-1) ?? 0;
 }
 
@@ -57,7 +57,7 @@ export function countOf({ counts }: Histogram): number {
  */
 export function quantile(histogram: Histogram, share: number): number | undefined {
   const { bounds, counts } = histogram;
-  const all = countOf(histogram);
+  const all = countObservations(histogram);
   if (all === 0 || bounds.length === 0) {
     return undefined;
   }
@@ -76,7 +76,7 @@ export function quantile(histogram: Histogram, share: number): number | undefine
 /**
  * Returns the observations between two readings; undefined if the process restarted in between or the buckets differ.
  */
-export function difference(later: Histogram, earlier: Histogram): Histogram | undefined {
+export function subtractHistograms(later: Histogram, earlier: Histogram): Histogram | undefined {
   const isSame =
     later.bounds.length === earlier.bounds.length &&
     later.bounds.every((bound, index) => bound === earlier.bounds[index]);

@@ -8,7 +8,7 @@ import { hasCode } from '../base/errors';
 import { prefixRange } from '../base/keyRange';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { LevelChild } from '../keyspace/levelChild';
-import { readTogether } from '../keyspace/limitedReader';
+import { readRangesInBatches } from '../keyspace/limitedReader';
 import { listLevel } from '../keyspace/listLevel';
 import { describeRegistryKey, registryPrefixes, resourceNameOf, usualDirectories } from '../kubernetes/registryPath';
 import { findRegistries } from './findRegistries';
@@ -107,7 +107,7 @@ async function usedDirectories(
 ): Promise<{ readonly prefix: string; readonly count: number }[]> {
   const prefixes = parents.map(parent => parent + ending);
   const requests = prefixes.map(prefix => ({ ...prefixRange(bytesFromText(prefix)), countOnly: true }));
-  const results = await readTogether(reader, requests, { signal });
+  const results = await readRangesInBatches(reader, requests, { signal });
   return prefixes
     .map((prefix, index) => ({ prefix, count: results[index]?.count ?? 0 }))
     .filter(({ count }) => count > 0);

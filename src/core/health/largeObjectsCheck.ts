@@ -17,7 +17,7 @@ interface LargeObjectsMeasures {
 }
 
 /** Checks for values, anywhere in the keyspace, that are close to the largest request that etcd accepts. */
-export const largeObjects = defineCheck({
+export const largeObjectsCheck = defineCheck({
   id: 'largeObjects',
   theme: 'space',
   judgesDatabaseSize: false,

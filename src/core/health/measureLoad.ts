@@ -11,7 +11,7 @@ import { collectMembers } from './collectMembers';
 import { Deadline } from './deadline';
 import { fetchMetrics } from './fetchMetrics';
 import type { Fact, MemberFacts, Problem } from './healthFacts';
-import { notAsked, settleAsFact } from './healthFacts';
+import { notAskedFact, settleAsFact } from './healthFacts';
 import type { LoadCounters, MemberCounters, MethodCounters } from './internal/metrics/loadCounters';
 import { readLoadCounters } from './internal/metrics/loadCounters';
 
@@ -59,7 +59,7 @@ const timeoutMilliseconds = 5000;
  * Takes the first readings, and returns a function that takes the second ones.
  * @throws {EtcdscopeError} `cancelled`; `call.unsupported` for kine.
  */
-export async function beginLoad(store: EtcdReader, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
+export async function startMeasuringLoad(store: EtcdReader, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
   const { members, memberList } = await collectMembers(store, { signal, isBrief: true });
   const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
   const from = await settleAsFact(currentRevision(store, { signal }));
@@ -85,7 +85,7 @@ async function readMember(
   signal?: AbortSignal,
 ): Promise<Fact<Reading>> {
   if (endpoint === undefined) {
-    return status.problem ? { problem: status.problem } : notAsked('noAddress');
+    return status.problem ? { problem: status.problem } : notAskedFact('noAddress');
   }
   const deadline = new Deadline(timeoutMilliseconds);
   const { answer } = await fetchMetrics({ access: store.memberAccess, id, endpoint, deadline, signal });

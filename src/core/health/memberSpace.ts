@@ -19,7 +19,7 @@ export interface MemberSpace {
 export const defaultQuota = 2 * 1024 ** 3;
 
 /** Returns the size and quota of a member's database from its status, or from the /metrics of older servers. */
-export function spaceOf({ status, metrics }: Pick<MemberFacts, 'status' | 'metrics'>): MemberSpace {
+export function memberSpaceOf({ status, metrics }: Pick<MemberFacts, 'status' | 'metrics'>): MemberSpace {
   const size = numberOf(status.value?.databaseSize) ?? metrics.value?.databaseSize;
   const inUse = numberOf(status.value?.databaseSizeInUse) ?? metrics.value?.databaseSizeInUse;
   const inStatus = numberOf(status.value?.databaseQuota);

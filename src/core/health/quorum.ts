@@ -4,10 +4,10 @@ import { EtcdscopeError, isOutage } from '../base/errors';
 import { parseRoute } from '../base/routeName';
 import type { MemberStatus } from '../etcd/memberStatus';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, QuorumFacts } from './healthFacts';
-import { errorOf } from './healthFacts';
+import { errorOfFact } from './healthFacts';
 
 /** Returns true for a member that was not asked, because the connection does not lead to its node. */
-export function needsOwnHost({ status }: Pick<MemberFacts, 'status'>): boolean {
+export function needsSshToItsNode({ status }: Pick<MemberFacts, 'status'>): boolean {
   return status.problem?.code === 'notAsked' && status.problem.facts.reason === 'ownNodeOnly';
 }
 
@@ -25,7 +25,7 @@ export function quorumOf(members: readonly MemberFacts[]): QuorumFacts {
     quorum,
     reachable,
     notAsked: voters.filter(wasNotAsked).length,
-    ...(voters.some(needsOwnHost) && { needsHosts: true }),
+    ...(voters.some(needsSshToItsNode) && { needsHosts: true }),
     tolerance: reachable - quorum,
     isProven: hasProvenQuorum(members),
   };
@@ -46,7 +46,7 @@ export function wasNotAsked({ isStarted, endpoint, status }: MemberFacts): boole
 
 /** Returns why a member that does not answer is an obstacle. */
 export function classifyAbsence(member: MemberFacts): 'memberOnOwnNode' | 'memberNotAsked' | 'memberUnreachable' {
-  if (needsOwnHost(member)) {
+  if (needsSshToItsNode(member)) {
     return 'memberOnOwnNode';
   }
   return wasNotAsked(member) ? 'memberNotAsked' : 'memberUnreachable';
@@ -62,7 +62,7 @@ export function hasAlarm({ members }: ClusterFacts, type: AlarmType): boolean {
 }
 
 /** Returns the highest value in the statuses of the members; 0n if none has reported one. */
-export function highestOf(members: readonly MemberFacts[], numberOf: (status: MemberStatus) => bigint): bigint {
+export function highestInStatuses(members: readonly MemberFacts[], numberOf: (status: MemberStatus) => bigint): bigint {
   const numbers = members.map(({ status }) => (status.value ? numberOf(status.value) : 0n));
   return numbers.reduce((highest, next) => (next > highest ? next : highest), 0n);
 }
@@ -124,7 +124,7 @@ export interface ClusterCondition {
 
 const maxMembersNamed = 10;
 
-export function conditionOf(facts: ClusterFacts): ClusterCondition {
+export function judgeClusterCondition(facts: ClusterFacts): ClusterCondition {
   const unreachable = facts.members.filter(isDown).map(nameOf).sort();
   const outage = outageOf(facts, unreachable.slice(0, maxMembersNamed).join(', '));
   const alarm = alarmOf(facts);
@@ -141,12 +141,12 @@ function alarmOf(facts: ClusterFacts): EtcdscopeError | undefined {
 function outageOf({ members, memberList, quorum }: ClusterFacts, unreachable: string): EtcdscopeError | undefined {
   const reached = members.filter(({ endpoint }) => endpoint !== undefined);
   if (reached.length === 0) {
-    return errorOf(memberList.problem ?? members.find(({ status }) => status.problem)?.status.problem);
+    return errorOfFact(memberList.problem ?? members.find(({ status }) => status.problem)?.status.problem);
   }
   if (hasProvenQuorum(reached)) {
     return undefined;
   }
-  const outage = reached.map(({ linearizableRead }) => errorOf(linearizableRead.problem)).find(isOutage);
+  const outage = reached.map(({ linearizableRead }) => errorOfFact(linearizableRead.problem)).find(isOutage);
   const isQuorumLost =
     quorum && (outage?.code === 'cluster.noLeader' || quorum.reachable + quorum.notAsked < quorum.quorum);
   if (!outage || !isQuorumLost) {

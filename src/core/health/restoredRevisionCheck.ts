@@ -20,7 +20,7 @@ interface RestoredRevisionMeasures {
  * and a restore begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also
  * marked as compacted. Once Kubernetes has compacted, only the size of that lead distinguishes the two.
  */
-export const restoredRevision = defineCheck({
+export const restoredRevisionCheck = defineCheck({
   id: 'restoredRevision',
   theme: 'kubernetes',
   area: 'operation',

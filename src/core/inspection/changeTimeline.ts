@@ -295,6 +295,6 @@ export interface ChangeTimeline extends ReadWrites {
 }
 
 /** Returns true if some fields can have been set before the time of a change: a manager records only its last write. */
-export function canBeEarlier({ isVague, fields }: TimelineCause): boolean {
+export function canPredateChange({ isVague, fields }: TimelineCause): boolean {
   return isVague === true && fields.length > 1;
 }

@@ -132,6 +132,6 @@ export function exportEnd(format: ExportFormat, gaps: readonly string[]): Uint8A
 }
 
 /** Returns true for the line of {@link exportEnd} in JSON Lines. */
-export function marksIncomplete(line: string): boolean {
+export function isIncompleteExportMarker(line: string): boolean {
   return line.startsWith('{"incomplete":');
 }

@@ -21,8 +21,8 @@ import type { Inspection, ReadOptions } from './inspect';
 import type { SummaryCollector, SummaryOptions } from './internal/inspectSummaries';
 import { inspectSummaries } from './internal/inspectSummaries';
 import { SpaceTree } from './internal/spaceTree';
-import type { Area, PrefixTotals, Totals } from './spaceTotals';
-import { nothing } from './spaceTotals';
+import type { PrefixTotals, SpaceArea, SpaceTotals } from './spaceTotals';
+import { emptyTotals } from './spaceTotals';
 
 export interface RankedKey {
   readonly key: Uint8Array;
@@ -76,7 +76,7 @@ export type SpaceCause = (typeof spaceCauses)[number];
 
 export interface SpaceReport extends Inspection {
   /** The whole that was read. */
-  readonly root: Area;
+  readonly root: SpaceArea;
   readonly largest: readonly RankedKey[];
   readonly mostWritten: readonly RankedKey[];
   /** The sums of the prefixes on the first levels. Empty if there are too many of them. */
@@ -84,7 +84,7 @@ export interface SpaceReport extends Inspection {
   /** The largest of those that have no other below them. */
   readonly largestPrefixes: readonly RankedPrefix[];
   /** `managedFields` are parts of other objects, so they have no keys and writes of their own. */
-  readonly causes: Readonly<Record<SpaceCause, Totals>>;
+  readonly causes: Readonly<Record<SpaceCause, SpaceTotals>>;
 }
 
 /** A prefix, with the last field manager of its first key if that is a Kubernetes object. */
@@ -133,9 +133,9 @@ class SpaceCollector implements SummaryCollector {
   private readonly largest = new Ranking(maxRanked, ({ bytes }) => bytes);
   // A key that was only created says nothing.
   private readonly mostWritten = new Ranking(maxRanked, ({ writes }) => writes - 1);
-  private readonly causes = Object.fromEntries(spaceCauses.map(cause => [cause, { ...nothing }])) as Record<
+  private readonly causes = Object.fromEntries(spaceCauses.map(cause => [cause, { ...emptyTotals }])) as Record<
     SpaceCause,
-    { -readonly [Name in keyof Totals]: number }
+    { -readonly [Name in keyof SpaceTotals]: number }
   >;
   private directory: { readonly prefix: Uint8Array; readonly cause: SpaceCause | 'secrets' | undefined } | undefined;
 

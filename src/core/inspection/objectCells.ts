@@ -1,6 +1,6 @@
 /** Makes the cells that kubectl prints for a stored object. */
 import { copiedText } from '../base/memory';
-import { visible } from '../base/visibleText';
+import { visibleText } from '../base/visibleText';
 import { keyText } from '../keyspace/keyText';
 import { isEncryptedAtRest } from '../kubernetes/atRestLabel';
 import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../kubernetes/builtInTables';
@@ -172,5 +172,5 @@ function cleanText(text: string): string {
     return text;
   }
   const [line = ''] = text.slice(0, maxCellLength).split(/[\f\n\r]/, 1);
-  return visible(line) + (line.length < text.length ? '...' : '');
+  return visibleText(line) + (line.length < text.length ? '...' : '');
 }

@@ -6,7 +6,7 @@ import { nextKey, prefixRange } from '../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import { checkOrder, checkSameCount } from './internal/countedRead';
 import type { KeyspaceReader } from './keyspaceReader';
-import { isBelow } from './spans';
+import { isBeforeRangeEnd } from './spans';
 import { walkSpans } from './walkValues';
 
 /** A health check reads this much anyway, and an API server lists as much at each start. */
@@ -19,7 +19,7 @@ const everything = prefixRange(emptyBytes);
  * No copy reaches it. It marks the request in the log of a slow member, so that a diagnosis does not blame a client for
  * it.
  */
-export const limitOfCopy = 1_000_000_007;
+export const copyRequestLimit = 1_000_000_007;
 
 type Copy = Pick<RangeResult, 'keyValues' | 'revision'>;
 
@@ -40,7 +40,7 @@ export async function copyKeyspace(
 }
 
 async function readAtOnce(source: KeyspaceReader, options: CallOptions): Promise<Copy> {
-  const copy = await source.range({ ...everything, limit: limitOfCopy, sharesMemory: true }, options);
+  const copy = await source.range({ ...everything, limit: copyRequestLimit, sharesMemory: true }, options);
   checkOrder(copy.keyValues, everything);
   checkSameCount(copy, copy.keyValues.length);
   return copy;
@@ -92,7 +92,7 @@ export function findInSorted(
   total: number,
 ) {
   const from = firstNotBefore(index => compareBytes(keyAt(index), key) < 0, total);
-  const count = firstNotBefore(index => isBelow(keyAt(index), rangeEnd), total, from) - from;
+  const count = firstNotBefore(index => isBeforeRangeEnd(keyAt(index), rangeEnd), total, from) - from;
   const length = countOnly ? 0 : Math.min(count, limit || count);
   return { from, length, count, more: !countOnly && length < count };
 }

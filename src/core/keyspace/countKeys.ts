@@ -71,7 +71,7 @@ export async function deleteSampled(
   prefix: Uint8Array,
   sample: KeySample,
 ): Promise<{ readonly revision: bigint; readonly deleted: number }> {
-  await checkSample(reader, prefix, sample);
+  await compareWithKeySample(reader, prefix, sample);
   return writer.deleteRange(prefixRange(prefix), { unchangedSince: sample.revision, count: sample.count });
 }
 
@@ -79,7 +79,7 @@ export async function deleteSampled(
  * Compares the first keys below a prefix with an earlier sample of them.
  * @throws {EtcdscopeError} `key.conflict` if there are new or changed ones, and whatever the reader throws.
  */
-export async function checkSample(
+export async function compareWithKeySample(
   reader: KeyspaceReader,
   prefix: Uint8Array,
   sample: KeySample,

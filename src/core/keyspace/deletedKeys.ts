@@ -9,7 +9,7 @@ import type { CallOptions } from '../base/keyValue';
 import type { CompareOptions, KeyDifference } from './compareKeyspaces';
 import { compareKeyspaces, differenceOf } from './compareKeyspaces';
 import type { KeyspaceReader } from './keyspaceReader';
-import { keysTogether } from './keyspaceReader';
+import { multiRangeLimits } from './keyspaceReader';
 import { readPastKeys } from './readKey';
 
 /** The last deletion of a key. The key can exist again. */
@@ -66,7 +66,7 @@ export async function* deletedKeys(
   deletions: readonly Deletion[],
   { signal, current: now = reader }: DeletedKeysOptions = {},
 ): AsyncGenerator<DeletedKey, void, undefined> {
-  for (const part of batchesOf(deletions, keysTogether)) {
+  for (const part of batchesOf(deletions, multiRangeLimits)) {
     throwIfAborted(signal);
     const requests = part.map(({ key }) => ({ key, countOnly: true }));
     // A key that a file has again at its end has a later value than this deletion: see `keysDeletedLater`.

@@ -53,7 +53,7 @@ export function delimiterAtEnd(prefix: Uint8Array, delimiters: Delimiters): Uint
  * Returns a prefix with a delimiter at its end if the one that it replaces has one. Without it, `/qa` in place of
  * `/staging/` would be joined to the names of the keys.
  */
-export function endingLike(prefix: Uint8Array, replaced: Uint8Array, delimiters: Delimiters): Uint8Array {
+export function withDelimiterLike(prefix: Uint8Array, replaced: Uint8Array, delimiters: Delimiters): Uint8Array {
   const ending = delimiterAtEnd(replaced, delimiters);
   return ending && !delimiterAtEnd(prefix, delimiters) ? concatBytes(prefix, ending) : prefix;
 }

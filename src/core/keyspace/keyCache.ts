@@ -9,7 +9,7 @@ import { endOfKeyspace } from '../base/keyRange';
 import type { KeyValue } from '../base/keyValue';
 import type { CachedPage, Summary } from './cachedPage';
 import type { Span } from './spans';
-import { isBelow, reaches } from './spans';
+import { isBeforeRangeEnd, reachesRangeEnd } from './spans';
 
 /** A page, with the revision and the time at which it was last verified. */
 export interface DatedPage {
@@ -88,7 +88,7 @@ export class CachedReading {
       }
       end = page.span.rangeEnd;
     }
-    return pages.length > 0 && reaches(end, span.rangeEnd);
+    return pages.length > 0 && reachesRangeEnd(end, span.rangeEnd);
   }
 
   /** Stores a page instead of those that it overlaps. If the cache is full, this leaves a gap. */
@@ -121,14 +121,14 @@ export class CachedReading {
   private indexesOf({ key, rangeEnd }: Span): readonly [from: number, to: number] {
     const { length } = this.pages;
     const spanAt = (index: number) => (this.pages[index] as DatedPage).page.span;
-    const from = firstNotBefore(index => !isBelow(key, spanAt(index).rangeEnd), length);
-    return [from, firstNotBefore(index => isBelow(spanAt(index).key, rangeEnd), length, from)];
+    const from = firstNotBefore(index => !isBeforeRangeEnd(key, spanAt(index).rangeEnd), length);
+    return [from, firstNotBefore(index => isBeforeRangeEnd(spanAt(index).key, rangeEnd), length, from)];
   }
 }
 
 /** Returns the part of a span after a page that overlaps its beginning; undefined if there is none. */
 export function spanAfter(span: Span, { rangeEnd }: Span): Span | undefined {
-  return equalBytes(rangeEnd, endOfKeyspace) || !isBelow(rangeEnd, span.rangeEnd)
+  return equalBytes(rangeEnd, endOfKeyspace) || !isBeforeRangeEnd(rangeEnd, span.rangeEnd)
     ? undefined
     : { key: rangeEnd, rangeEnd: span.rangeEnd };
 }

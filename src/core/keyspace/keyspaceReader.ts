@@ -156,7 +156,7 @@ export function readerAtRevision(reader: KeyspaceReader, revision: bigint): Keys
 }
 
 /** The limits of the keys that one call of `ranges` reads. */
-export const keysTogether: BatchLimits<{ readonly key: Uint8Array }> = {
+export const multiRangeLimits: BatchLimits<{ readonly key: Uint8Array }> = {
   maxItems: maxRangesTogether,
   maxSize: maxKeyBytesTogether,
   sizeOf: ({ key }) => key.length,

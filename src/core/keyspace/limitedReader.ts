@@ -8,7 +8,7 @@ import type { CallOptions, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import { maxRangesTogether } from './keyspaceReader';
 import type { Span } from './spans';
-import { isBelow, reaches } from './spans';
+import { isBeforeRangeEnd, reachesRangeEnd } from './spans';
 
 /**
  * Returns a reader that sees only some parts of a keyspace, for a source that refuses a whole range because of one key.
@@ -22,7 +22,7 @@ export function limitedReader(source: KeyspaceReader, parts: readonly Span[]): K
     const asked = pieces.flatMap(own => (own.length > 1 ? own.map(piece => ({ ...piece, countOnly: true })) : own));
     // The result must have a revision even if there is nothing to read.
     const first: RangeRequest = { ...(parts[0] as Span), countOnly: true, revision: requests[0]?.revision };
-    const results = await readTogether(source, asked.length > 0 ? asked : [first], options);
+    const results = await readRangesInBatches(source, asked.length > 0 ? asked : [first], options);
     const revision = results[0]?.revision ?? 0n;
     const answers: RangeResult[] = [];
     let at = 0;
@@ -51,9 +51,9 @@ export function unitedSpans(ranges: readonly KeyRange[]): readonly Span[] {
   const united: Span[] = [];
   for (const span of spans.sort((a, b) => compareBytes(a.key, b.key))) {
     const last = united.at(-1);
-    if (last === undefined || !(isBelow(span.key, last.rangeEnd) || equalBytes(span.key, last.rangeEnd))) {
+    if (last === undefined || !(isBeforeRangeEnd(span.key, last.rangeEnd) || equalBytes(span.key, last.rangeEnd))) {
       united.push(span);
-    } else if (!reaches(last.rangeEnd, span.rangeEnd)) {
+    } else if (!reachesRangeEnd(last.rangeEnd, span.rangeEnd)) {
       united[united.length - 1] = { key: last.key, rangeEnd: span.rangeEnd };
     }
   }
@@ -61,12 +61,12 @@ export function unitedSpans(ranges: readonly KeyRange[]): readonly Span[] {
 }
 
 /** Returns the intersections of the parts with a range. */
-export function clippedTo(parts: readonly Span[], { key, rangeEnd }: Span): readonly Span[] {
+export function clipSpansToRange(parts: readonly Span[], { key, rangeEnd }: Span): readonly Span[] {
   return parts
-    .filter(part => isBelow(part.key, rangeEnd) && isBelow(key, part.rangeEnd))
+    .filter(part => isBeforeRangeEnd(part.key, rangeEnd) && isBeforeRangeEnd(key, part.rangeEnd))
     .map(part => ({
       key: compareBytes(part.key, key) > 0 ? part.key : key,
-      rangeEnd: reaches(part.rangeEnd, rangeEnd) ? rangeEnd : part.rangeEnd,
+      rangeEnd: reachesRangeEnd(part.rangeEnd, rangeEnd) ? rangeEnd : part.rangeEnd,
     }));
 }
 
@@ -76,7 +76,7 @@ function piecesOf(request: RangeRequest, parts: readonly Span[]): readonly Range
   if (rangeEnd === undefined) {
     return [request];
   }
-  return clippedTo(parts, { key, rangeEnd }).map(part => ({ ...request, ...part }));
+  return clipSpansToRange(parts, { key, rangeEnd }).map(part => ({ ...request, ...part }));
 }
 
 interface CutRequest {
@@ -103,12 +103,12 @@ async function join(
       left -= limit;
     }
   }
-  const keyValues = (await readTogether(source, reads, options)).flatMap(result => result.keyValues);
+  const keyValues = (await readRangesInBatches(source, reads, options)).flatMap(result => result.keyValues);
   return { keyValues, count, revision, more: !request.countOnly && keyValues.length < count };
 }
 
 /** Reads any number of ranges in as few calls as possible, all at the revision of the first. */
-export async function readTogether(
+export async function readRangesInBatches(
   source: KeyspaceReader,
   requests: readonly RangeRequest[],
   options?: CallOptions,

@@ -8,9 +8,9 @@
  */
 import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
-import { later } from '../base/keyValue';
+import { laterRevision } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { readPast } from './readKey';
+import { readKeyAtRevision } from './readKey';
 import { maxPastRevisions } from './writeHistory';
 
 /** The fields of the updates of `EtcdStore.watch` that are used here. */
@@ -83,14 +83,18 @@ class HistoryWalk {
 
   /** Reads the key at a revision, and its history before it. */
   async run(from: bigint): Promise<HistoryEnd> {
-    const oldestSearched = later(1n, from - maxPastRevisions);
+    const oldestSearched = laterRevision(1n, from - maxPastRevisions);
     let at = from;
     for (let windows = 0; at > 0n; ) {
       if (this.found.length >= this.max) {
         return 'limit';
       }
       throwIfAborted(this.signal);
-      const keyValue = await readPast(this.source, this.key, { signal: this.signal, revision: at, keysOnly: true });
+      const keyValue = await readKeyAtRevision(this.source, this.key, {
+        signal: this.signal,
+        revision: at,
+        keysOnly: true,
+      });
       if (keyValue === 'compacted') {
         return 'compacted';
       }
@@ -131,7 +135,7 @@ class HistoryWalk {
     last: bigint,
     oldestSearched: bigint,
   ): Promise<{ events: readonly KeyRevision[]; end: HistoryEnd }> {
-    let start = later(oldestSearched, last - this.window + 1n);
+    let start = laterRevision(oldestSearched, last - this.window + 1n);
     let end: HistoryEnd = start === 1n ? 'beginning' : 'limit';
     for (let attempts = 0; attempts < maxAttempts; attempts++) {
       try {

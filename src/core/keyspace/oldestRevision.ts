@@ -2,7 +2,7 @@
 
 import type { CallOptions } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { readPast } from './readKey';
+import { readKeyAtRevision } from './readKey';
 
 const readsAtOnce = 8;
 
@@ -28,7 +28,7 @@ export async function oldestRevision(
       ),
     ];
     const answers = await Promise.all(
-      tried.map(revision => readPast(reader, key, { ...options, revision, keysOnly: true })),
+      tried.map(revision => readKeyAtRevision(reader, key, { ...options, revision, keysOnly: true })),
     );
     const compacted = answers.lastIndexOf('compacted');
     low = (tried[compacted] ?? low - 1n) + 1n;
@@ -49,7 +49,7 @@ export async function readableRevision(
   revision: bigint,
   { signal }: CallOptions = {},
 ): Promise<bigint> {
-  const readAt = (at: bigint) => readPast(reader, key, { revision: at, keysOnly: true, signal });
+  const readAt = (at: bigint) => readKeyAtRevision(reader, key, { revision: at, keysOnly: true, signal });
   if ((await readAt(revision)) !== 'compacted') {
     return revision;
   }

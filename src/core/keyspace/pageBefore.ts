@@ -11,7 +11,7 @@ import type { Level, LevelChild } from './levelChild';
 import { childOfKey, chooseLevel } from './levelChild';
 import { listLevel } from './listLevel';
 import type { CountedSpan } from './spans';
-import { cutAfterFirst, cutSpan, reaches } from './spans';
+import { cutAfterFirst, cutSpan, reachesRangeEnd } from './spans';
 
 export interface PageBeforeOptions extends CallOptions {
   /** The delimiter of segments; empty for a flat list. */
@@ -89,7 +89,7 @@ export async function startOfPageBefore(
     const span = spans.pop() as CountedSpan;
     const child = childOfKey(level, span.first, span.count);
     const endOfFirst = endOfChild(child);
-    const found = reaches(endOfFirst, span.rangeEnd) ? 1 : span.count;
+    const found = reachesRangeEnd(endOfFirst, span.rangeEnd) ? 1 : span.count;
     if (children + found <= limit) {
       children += found;
       from = child.key;

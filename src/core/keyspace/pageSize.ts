@@ -9,7 +9,7 @@ const firstLimit = 64;
  */
 const maxKeys = 1000;
 /** The keys that show the size of the values in a further range. */
-export const keysOfProbe = 16;
+export const probePageSize = 16;
 /** The size that they are assumed to have until then. */
 const unknownValueBytes = 4096;
 /** The maximum growth from one page to the next: large values can follow small ones. */
@@ -48,7 +48,10 @@ export class PageSize {
    * much larger.
    */
   forOtherRange(): PageSize {
-    return new PageSize(this.max, Math.min(keysOfProbe, this.current), { limit: this.current, average: this.average });
+    return new PageSize(this.max, Math.min(probePageSize, this.current), {
+      limit: this.current,
+      average: this.average,
+    });
   }
 
   /** @param bytes The size of all values of a page. */

@@ -4,7 +4,7 @@ import type { KeyRange } from '../base/keyRange';
 import { endOfKeyspace, prefixEnd, prefixRange } from '../base/keyRange';
 import type { RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { clippedTo } from './limitedReader';
+import { clipSpansToRange } from './limitedReader';
 import type { Span } from './spans';
 
 /**
@@ -81,7 +81,7 @@ function sourceRange({ key, rangeEnd }: KeyRange, mapping: PrefixMapping): KeyRa
 
 function sourceSpan(span: Span, { from, to }: PrefixMapping): Span | undefined {
   const below = prefixRange(to);
-  const [part] = clippedTo([below], span);
+  const [part] = clipSpansToRange([below], span);
   if (!part) {
     return undefined;
   }

@@ -13,8 +13,8 @@ import { findInSorted } from './copyKeyspace';
 import { type PageContext, readCachedKeys, updatePage } from './internal/cache/updatePage';
 import { type CachedReading, type DatedPage, type Summarizer, spanAfter } from './keyCache';
 import type { KeyspaceReader } from './keyspaceReader';
-import { clippedTo } from './limitedReader';
-import { isInRange, reaches, type Span } from './spans';
+import { clipSpansToRange } from './limitedReader';
+import { isInRange, reachesRangeEnd, type Span } from './spans';
 import { type ValuesPage, walkSpans } from './walkValues';
 
 export interface ReadCachedOptions extends CallOptions {
@@ -66,7 +66,7 @@ export async function* readCached(
     for (let rest: Span | undefined = span; rest; ) {
       try {
         for await (const { unread, ...dated } of read.next(rest)) {
-          const page = clipped(dated.page, rest);
+          const page = clipPageToSpan(dated.page, rest);
           walked += page.count;
           cachedAhead = Math.max(0, cachedAhead - (unread === undefined ? page.count : 0));
           retriesWithoutProgress = 0;
@@ -90,12 +90,12 @@ export async function* readCached(
 }
 
 /** Returns the part of a page that is in a span. */
-export function clipped(page: CachedPage, span: Span): CachedPage {
-  if (compareBytes(page.span.key, span.key) >= 0 && reaches(span.rangeEnd, page.span.rangeEnd)) {
+export function clipPageToSpan(page: CachedPage, span: Span): CachedPage {
+  if (compareBytes(page.span.key, span.key) >= 0 && reachesRangeEnd(span.rangeEnd, page.span.rangeEnd)) {
     return page;
   }
   const keys = page.keys().filter(({ key }) => isInRange(key, span));
-  return new CachedPage(clippedTo([page.span], span)[0] as Span, keys);
+  return new CachedPage(clipSpansToRange([page.span], span)[0] as Span, keys);
 }
 
 interface Step extends DatedPage, Pick<CachedProgress, 'keys'> {
@@ -163,7 +163,7 @@ class RevisionRead {
           this.kept.put({ page, revision, readAt });
           yield { page, revision, readAt };
         } else {
-          yield* this.readGap(clippedTo([each.page.span], span)[0] as Span);
+          yield* this.readGap(clipSpansToRange([each.page.span], span)[0] as Span);
         }
       }
     } finally {

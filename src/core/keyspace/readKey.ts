@@ -43,7 +43,7 @@ const goneCodes: readonly ErrorCode[] = ['revision.compacted', 'log.valueMissing
  * write-ahead log.
  * @throws EtcdscopeError whatever else the reader throws.
  */
-export async function readPast(
+export async function readKeyAtRevision(
   reader: Pick<KeyspaceReader, 'range'>,
   key: Uint8Array,
   options: ReadKeyOptions & { readonly revision: bigint },
@@ -60,8 +60,8 @@ export async function readPast(
 export type PastKey = Pick<KeyValue, 'key'> & { readonly revision: bigint };
 
 /**
- * Returns several keys, each at its own revision, or `compacted`, as {@link readPast} does. Reads them in one request,
- * unless one of them is compacted.
+ * Returns several keys, each at its own revision, or `compacted`, as {@link readKeyAtRevision} does. Reads them in one
+ * request, unless one of them is compacted.
  * @param keys At most as many as `KeyspaceReader.ranges` accepts.
  * @throws EtcdscopeError whatever else the reader throws.
  */
@@ -78,7 +78,7 @@ export async function readPastKeys(
   }
   const states: (KeyValue | undefined | 'compacted')[] = [];
   for (const { key, ...request } of requests) {
-    states.push(await readPast(reader, key, { ...request, signal }));
+    states.push(await readKeyAtRevision(reader, key, { ...request, signal }));
   }
   return states;
 }

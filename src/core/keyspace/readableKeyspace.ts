@@ -6,9 +6,9 @@ import type { KeyRange } from '../base/keyRange';
 import { endOfKeyspace, nextKey, prefixEnd } from '../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { clippedTo, limitedReader, unitedSpans } from './limitedReader';
+import { clipSpansToRange, limitedReader, unitedSpans } from './limitedReader';
 import type { Span } from './spans';
-import { isBelow, isInRange, reaches } from './spans';
+import { isBeforeRangeEnd, isInRange, reachesRangeEnd } from './spans';
 
 /** A source that can report the permissions of its user. */
 export interface PermittingReader extends KeyspaceReader {
@@ -156,7 +156,7 @@ export function commonParts(
   lists: readonly (readonly Span[] | undefined)[],
 ): readonly Span[] | undefined {
   const common = lists.reduce<readonly Span[]>(
-    (spans, parts) => (parts ? spans.flatMap(span => clippedTo(parts, span)) : spans),
+    (spans, parts) => (parts ? spans.flatMap(span => clipSpansToRange(parts, span)) : spans),
     [spanOf(range)],
   );
   return isReadable(range, common) ? undefined : common;
@@ -168,7 +168,7 @@ export function commonParts(
  */
 export function isReadable(range: KeyRange, parts: readonly Span[]): boolean {
   const span = spanOf(range);
-  const [only] = clippedTo(parts, span);
+  const [only] = clipSpansToRange(parts, span);
   return only !== undefined && equalBytes(only.key, span.key) && equalBytes(only.rangeEnd, span.rangeEnd);
 }
 
@@ -179,15 +179,19 @@ export function isReadable(range: KeyRange, parts: readonly Span[]): boolean {
  */
 export function readablePrefixes(range: KeyRange, parts: readonly Span[], limit: number): readonly KeyRange[] {
   const prefixes: KeyRange[] = [];
-  for (const { key, rangeEnd } of clippedTo(parts, spanOf(range))) {
+  for (const { key, rangeEnd } of clipSpansToRange(parts, spanOf(range))) {
     if (equalBytes(rangeEnd, nextKey(key))) {
       prefixes.push({ key });
       continue;
     }
     let start = key;
-    for (let end = prefixEnd(start); prefixes.length < limit && reaches(rangeEnd, end); end = prefixEnd(start)) {
+    for (
+      let end = prefixEnd(start);
+      prefixes.length < limit && reachesRangeEnd(rangeEnd, end);
+      end = prefixEnd(start)
+    ) {
       prefixes.push({ key: start, rangeEnd: end });
-      if (equalBytes(end, endOfKeyspace) || !isBelow(end, rangeEnd)) {
+      if (equalBytes(end, endOfKeyspace) || !isBeforeRangeEnd(end, rangeEnd)) {
         break;
       }
       start = end;
@@ -226,7 +230,7 @@ export class WritableKeys {
 
   /** Like {@link canWrite}, for at least one key of a range. */
   canWriteAny(range: KeyRange): boolean {
-    return !this.limit || clippedTo(this.limit, spanOf(range)).length > 0;
+    return !this.limit || clipSpansToRange(this.limit, spanOf(range)).length > 0;
   }
 
   /**

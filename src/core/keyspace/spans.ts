@@ -41,7 +41,7 @@ const kinds = [
 ] as const;
 
 /** Returns true if `key` is below the end of a range. */
-export function isBelow(key: Uint8Array, rangeEnd: Uint8Array): boolean {
+export function isBeforeRangeEnd(key: Uint8Array, rangeEnd: Uint8Array): boolean {
   return equalBytes(rangeEnd, endOfKeyspace) || compareBytes(key, rangeEnd) < 0;
 }
 
@@ -49,12 +49,12 @@ export function isBelow(key: Uint8Array, rangeEnd: Uint8Array): boolean {
 export function isInRange(key: Uint8Array, range: KeyRange): boolean {
   return range.rangeEnd === undefined
     ? equalBytes(key, range.key)
-    : compareBytes(key, range.key) >= 0 && isBelow(key, range.rangeEnd);
+    : compareBytes(key, range.key) >= 0 && isBeforeRangeEnd(key, range.rangeEnd);
 }
 
 /** Returns true if a range that ends at `end` ends at or after one that ends at `rangeEnd`. */
-export function reaches(end: Uint8Array, rangeEnd: Uint8Array): boolean {
-  return equalBytes(end, endOfKeyspace) || !isBelow(end, rangeEnd);
+export function reachesRangeEnd(end: Uint8Array, rangeEnd: Uint8Array): boolean {
+  return equalBytes(end, endOfKeyspace) || !isBeforeRangeEnd(end, rangeEnd);
 }
 
 /** Cuts a range at those of the ascending `boundaries` that are inside it. */
@@ -63,7 +63,7 @@ export function cutSpan(span: Span, boundaries: Iterable<Uint8Array>): Span[] {
   let { key } = span;
   for (const boundary of boundaries) {
     // `endOfKeyspace` is smaller than any key, so it is never used as a boundary.
-    if (compareBytes(boundary, key) > 0 && isBelow(boundary, span.rangeEnd)) {
+    if (compareBytes(boundary, key) > 0 && isBeforeRangeEnd(boundary, span.rangeEnd)) {
       pieces.push({ key, rangeEnd: boundary });
       key = boundary;
     }
@@ -156,6 +156,6 @@ export function sharedPrefixLength({ first, rangeEnd }: Pick<CountedSpan, 'first
 
 /** @param spans Disjoint, and in key order. */
 export function isInSpans(key: Uint8Array, spans: readonly Span[]): boolean {
-  const span = spans[firstNotBefore(index => !isBelow(key, (spans[index] as Span).rangeEnd), spans.length)];
+  const span = spans[firstNotBefore(index => !isBeforeRangeEnd(key, (spans[index] as Span).rangeEnd), spans.length)];
   return span !== undefined && compareBytes(span.key, key) <= 0;
 }

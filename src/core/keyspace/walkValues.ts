@@ -7,12 +7,12 @@ import { hasCode } from '../base/errors';
 import { yieldIfDue } from '../base/eventLoop';
 import { nextKey, prefixRange } from '../base/keyRange';
 import type { KeyValue, RangeRequest } from '../base/keyValue';
-import { free } from '../base/memory';
+import { freeMemory } from '../base/memory';
 import { RevisionWalk } from './internal/revisionWalk';
 import type { KeyspaceReader } from './keyspaceReader';
 import { PageSize } from './pageSize';
 import type { Span } from './spans';
-import { cutSpan, isBelow } from './spans';
+import { cutSpan, isBeforeRangeEnd } from './spans';
 
 export interface WalkValuesOptions extends Pick<RangeRequest, 'allowsMissingValues'> {
   /** True if values can share the memory of their page: for callers that do not keep them. */
@@ -117,7 +117,7 @@ export async function* walkSpans(
           yield { keyValues: part, revision: walk.revision, walked, total, moves };
         }
         if (options.freesValues && memory) {
-          free(memory);
+          freeMemory(memory);
         }
       }
       return;
@@ -139,7 +139,7 @@ export function disjointSpans(prefixes: readonly Uint8Array[]): readonly Span[] 
   for (const span of prefixes.map(prefixRange).sort((a, b) => compareBytes(a.key, b.key))) {
     const last = spans.at(-1);
     // If the range of a prefix begins inside that of another, it is completely inside.
-    if (last === undefined || !isBelow(span.key, last.rangeEnd)) {
+    if (last === undefined || !isBeforeRangeEnd(span.key, last.rangeEnd)) {
       spans.push(span);
     }
   }
@@ -150,13 +150,13 @@ export function disjointSpans(prefixes: readonly Uint8Array[]): readonly Span[] 
 function without(spans: readonly Span[], except: Span): readonly Span[] {
   return spans
     .flatMap(span => cutSpan(span, [except.key, except.rangeEnd]))
-    .filter(({ key }) => compareBytes(key, except.key) < 0 || !isBelow(key, except.rangeEnd));
+    .filter(({ key }) => compareBytes(key, except.key) < 0 || !isBeforeRangeEnd(key, except.rangeEnd));
 }
 
 /** Returns the parts of ascending spans after a key. */
 function spansBehind(spans: readonly Span[], key: Uint8Array): readonly Span[] {
   const from = nextKey(key);
   return spans
-    .filter(span => isBelow(from, span.rangeEnd))
+    .filter(span => isBeforeRangeEnd(from, span.rangeEnd))
     .map(span => (compareBytes(span.key, from) < 0 ? { key: from, rangeEnd: span.rangeEnd } : span));
 }

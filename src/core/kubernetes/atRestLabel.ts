@@ -91,14 +91,14 @@ function colonAfter(bytes: Uint8Array, start: number, end: number): number {
  * @param start offset of the value within the bytes.
  */
 export function isReadableAtRest(bytes: Uint8Array, start = 0, end = bytes.length): boolean {
-  if (!hasAt(bytes, start, end, atRestPrefix)) {
+  if (!hasPrefixAt(bytes, start, end, atRestPrefix)) {
     return true;
   }
   const names = start + atRestPrefix.length;
   const provider = colonAfter(bytes, names, end);
   const version = provider < 0 ? -1 : colonAfter(bytes, provider + 1, end);
   // API servers do not permit colons in the names of KMS plugins.
-  const findEnd = hasAt(bytes, names, end, kms) ? colonAfter : keyNameEnd;
+  const findEnd = hasPrefixAt(bytes, names, end, kms) ? colonAfter : keyNameEnd;
   const body = version < 0 ? 0 : findEnd(bytes, version + 1, end) + 1;
   if (body === 0) {
     return true;
@@ -112,12 +112,12 @@ export function isReadableAtRest(bytes: Uint8Array, start = 0, end = bytes.lengt
  * and for the name of their key.
  */
 function ciphertextIn(bytes: Uint8Array, names: number, body: number, end: number): readonly [number, number] {
-  if (hasAt(bytes, names, end, kmsV1) && end - body > 2) {
+  if (hasPrefixAt(bytes, names, end, kmsV1) && end - body > 2) {
     // Two bytes with the length of the encrypted key, then that key (k8s.io/apiserver, value/encrypt/envelope).
     const length = ((bytes[body] as number) << 8) | (bytes[body + 1] as number);
     return [Math.min(end, body + 2 + length), end];
   }
-  if (hasAt(bytes, names, end, kmsV2) && bytes[body] === 0x0a) {
+  if (hasPrefixAt(bytes, names, end, kmsV2) && bytes[body] === 0x0a) {
     // A protobuf message whose first field is the data (value/encrypt/envelope/kmstypes/v2).
     return readContentRange(new WireReader(bytes, body + 1, end)) ?? [body, end];
   }
@@ -143,7 +143,7 @@ function isForeignText(bytes: Uint8Array, names: number, from: number, to: numbe
   while (at < to && (isOfName(bytes[at] as number) || bytes[at] === equalsSign)) {
     at++;
   }
-  return at === to && !ownProviders.some(provider => hasAt(bytes, names, to, provider));
+  return at === to && !ownProviders.some(provider => hasPrefixAt(bytes, names, to, provider));
 }
 
 function isTextAtEnd(bytes: Uint8Array, from: number, to: number): boolean {
@@ -182,7 +182,7 @@ function isText(byte: number): boolean {
  * Returns true if `prefix` is at `start`. Creates no view of the bytes, because it is called for a large number of
  * values.
  */
-export function hasAt(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
+export function hasPrefixAt(bytes: Uint8Array, start: number, end: number, prefix: Uint8Array): boolean {
   if (end - start < prefix.length) {
     return false;
   }
@@ -206,8 +206,8 @@ const beginnings: readonly Uint8Array[] = [
 ];
 
 /** Returns true if a plaintext begins like an object that an API server stores. */
-export function looksStored(plaintext: Uint8Array): boolean {
-  return beginnings.some(beginning => hasAt(plaintext, 0, plaintext.length, beginning));
+export function looksLikeStoredObject(plaintext: Uint8Array): boolean {
+  return beginnings.some(beginning => hasPrefixAt(plaintext, 0, plaintext.length, beginning));
 }
 
 /**
@@ -247,7 +247,7 @@ export interface NamePlaces extends AtRestNames {
 
 /** Returns true if the API server treats the value as encrypted. */
 export function isEncryptedAtRest(value: Uint8Array): boolean {
-  return hasAt(value, 0, value.length, atRestPrefix);
+  return hasPrefixAt(value, 0, value.length, atRestPrefix);
 }
 
 /**
@@ -284,7 +284,7 @@ export function readAtRestNames(value: Uint8Array, knownNames: readonly Uint8Arr
  * Returns all places where the key name of a value can end, if it contains colons.
  * @param knownNames as in {@link readAtRestNames}. A name that begins with one of them is longer.
  */
-export function otherNames(
+export function listKeyNamePlaces(
   value: Uint8Array,
   names: NamePlaces,
   knownNames: readonly Uint8Array[],
@@ -350,7 +350,7 @@ function longestNameAt(value: Uint8Array, start: number, names: readonly Uint8Ar
   let longest: number | undefined;
   for (const name of names) {
     const end = start + name.length;
-    if (value[end] === colon && hasAt(value, start, end, name) && end > (longest ?? -1)) {
+    if (value[end] === colon && hasPrefixAt(value, start, end, name) && end > (longest ?? -1)) {
       longest = end;
     }
   }

@@ -14,7 +14,7 @@ import type { RegistryKey } from './registryPath';
 import type { Cell } from './tableCells';
 import { formatKubectlDuration } from './tableCells';
 import type { ObjectHealth, ObjectSummary, TableLayout, TableLayouts } from './tableLayout';
-import { ageSince, commonFields, findStatusCondition, isConditionTrue, none, objectAge } from './tableLayout';
+import { ageSince, commonFields, findStatusCondition, isConditionTrue, noneCell, objectAge } from './tableLayout';
 
 type ReadCell = (object: JsonValue) => Cell;
 /** By their titles. */
@@ -131,7 +131,7 @@ function jobDuration(job: JsonValue): Cell {
 
 function lastSchedule(cronJob: JsonValue): Cell {
   const time = timeAt(cronJob, 'status', 'lastScheduleTime');
-  return time === undefined ? none : ageSince(time);
+  return time === undefined ? noneCell : ageSince(time);
 }
 
 function listBalancers(object: JsonValue): readonly string[] {
@@ -150,14 +150,14 @@ function externalAddresses(service: JsonValue): string {
     case 'LoadBalancer':
       return [...listBalancers(service), ...own].join() || '<pending>';
     default:
-      return own.join() || none;
+      return own.join() || noneCell;
   }
 }
 
 function servicePorts(service: JsonValue): string {
   const format = (port: JsonObject) =>
     `${[numberAt(port, 'port'), numberAt(port, 'nodePort')].filter(Boolean).join(':')}/${textIn('protocol', 'TCP')(port)}`;
-  return objectsAt(service, 'spec', 'ports').map(format).join() || none;
+  return objectsAt(service, 'spec', 'ports').map(format).join() || noneCell;
 }
 
 const maxHosts = 3;
@@ -180,14 +180,14 @@ function nodeStatus(node: JsonValue): string {
 function nodeRoles(node: JsonValue): string {
   const labels = objectAt(node, 'metadata', 'labels');
   const roles = Object.keys(labels).map(name => /^node-role\.kubernetes\.io\/(.*)/.exec(name)?.[1] ?? '');
-  return sortDistinct([...roles, textAt(labels, 'kubernetes.io/role') ?? '']).join() || none;
+  return sortDistinct([...roles, textAt(labels, 'kubernetes.io/role') ?? '']).join() || noneCell;
 }
 
 const nodeAddress = (type: string) => (node: JsonValue) =>
   textAt(
     objectsAt(node, 'status', 'addresses').find(each => each.type === type),
     'address',
-  ) ?? none;
+  ) ?? noneCell;
 const nodeInfo = (field: string) => (node: JsonValue) => textAt(node, 'status', 'nodeInfo', field) || '<unknown>';
 
 const modeNames = { ReadWriteOnce: 'RWO', ReadOnlyMany: 'ROX', ReadWriteMany: 'RWX', ReadWriteOncePod: 'RWOP' };
@@ -338,7 +338,7 @@ const tables = new Map<string, TableLayouts>(
       ['spec.schedule', 'spec.timeZone', 'spec.suspend', 'status', ...templateFields('spec.jobTemplate.spec')],
       {
         SCHEDULE: textIn('spec.schedule'),
-        TIMEZONE: textIn('spec.timeZone', none),
+        TIMEZONE: textIn('spec.timeZone', noneCell),
         SUSPEND: object => (objectAt(object, 'spec').suspend ? 'True' : 'False'),
         ACTIVE: object => String(listAt(object, 'status', 'active').length),
         'LAST SCHEDULE': lastSchedule,
@@ -356,14 +356,14 @@ const tables = new Map<string, TableLayouts>(
     }),
     services: table(['spec', 'status.loadBalancer'], {
       TYPE: textIn('spec.type'),
-      'CLUSTER-IP': textIn('spec.clusterIP', none),
+      'CLUSTER-IP': textIn('spec.clusterIP', noneCell),
       'EXTERNAL-IP': externalAddresses,
       'PORT(S)': servicePorts,
       AGE: age,
       SELECTOR: { wide: labelsIn('spec.selector') },
     }),
     ingresses: table(['spec.ingressClassName', 'spec.rules.host', 'spec.tls', 'status'], {
-      CLASS: textIn('spec.ingressClassName', none),
+      CLASS: textIn('spec.ingressClassName', noneCell),
       HOSTS: ingressHosts,
       ADDRESS: object => listBalancers(object).join(),
       PORTS: object => (listAt(object, 'spec', 'tls').length > 0 ? '80, 443' : '80'),

@@ -10,9 +10,9 @@ import { hasWholeFields } from './wireReader';
 
 /**
  * Returns the offset at which a value cannot be decoded as an object; undefined if it can, or if the value is
- * encrypted or compressed. A value with the label of an encrypted value but readable content is corrupted as well. Only an API server
- * proves whether it can read a value, so texts about such values name the command that shows it before they recommend
- * any change.
+ * encrypted or compressed. A value with the label of an encrypted value but readable content is corrupted as well. Only
+ * an API server proves whether it can read a value, so texts about such values name the command that shows it before
+ * they recommend any change.
  *
  * Values of keys that belong to no API server can have any content: see {@link corruptedObjectAt}.
  */
@@ -37,11 +37,11 @@ export function corruptedObjectAt(described: RegistryKey | undefined, decoded: D
   if (described?.name === undefined) {
     return undefined;
   }
-  return isForeign(decoded) && !isResourceName(resourceNameOf(described)) ? undefined : corruptedAt(decoded);
+  return isNonKubernetesValue(decoded) && !isResourceName(resourceNameOf(described)) ? undefined : corruptedAt(decoded);
 }
 
 /** Returns true for a value that is no object, and does not look like a damaged one. */
-export function isForeign({ kind, problem, format }: DecodedValue): boolean {
+export function isNonKubernetesValue({ kind, problem, format }: DecodedValue): boolean {
   return kind === undefined && !problem && format !== 'encrypted' && format !== 'kubernetes-compressed';
 }
 

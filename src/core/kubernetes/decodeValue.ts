@@ -15,10 +15,10 @@ import type { JsonObject, JsonValue } from './json';
 import { childOf, isJsonObject, objectAt } from './json';
 import type { Envelope } from './objectEnvelope';
 import { hasEnvelope, readEnvelope, readerOfMessage } from './objectEnvelope';
-import type { Check } from './schema';
+import type { DecodingCheck } from './schema';
 import { findKind } from './schema';
 import { WireReader } from './wireReader';
-import { readStructure } from './wireStructure';
+import { readWireStructure } from './wireStructure';
 
 /**
  * Maximum size of a value to decode, in bytes. etcd accepts requests of up to 1.5 MiB by default. Values that are far
@@ -80,13 +80,13 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
  * back.
  * @param check Also checks the fields that it skips. A value with a problem is then decoded completely.
  */
-export function decodePartly(value: Uint8Array, fields: FieldSelection, check?: Check): DecodedValue {
+export function decodePartly(value: Uint8Array, fields: FieldSelection, check?: DecodingCheck): DecodedValue {
   return value.length <= maxDecoded && hasEnvelope(value)
     ? decodeEnveloped(value, fields, check)
     : decodeValue(value, value);
 }
 
-function decodeEnveloped(value: Uint8Array, fields = FieldSelection.all, check?: Check): DecodedValue {
+function decodeEnveloped(value: Uint8Array, fields = FieldSelection.all, check?: DecodingCheck): DecodedValue {
   const format = 'kubernetes-protobuf';
   let envelope: Envelope | undefined;
   try {
@@ -122,7 +122,7 @@ function decodeUnknownKind(
   value: Uint8Array,
   { apiVersion, kind, start, end, problem: cut }: Envelope,
 ): Partial<DecodedValue> {
-  const { fields, problem } = readStructure(value, start, end);
+  const { fields, problem } = readWireStructure(value, start, end);
   const metadata = metadataWithin(value, start, end);
   return {
     object: { apiVersion, kind, ...(metadata && { metadata }) },
@@ -196,6 +196,6 @@ function asObject(object: JsonValue): Partial<DecodedValue> {
 }
 
 function decodeBinary(value: Uint8Array): DecodedValue {
-  const { fields, problem } = readStructure(value, 0, value.length);
+  const { fields, problem } = readWireStructure(value, 0, value.length);
   return problem === undefined ? { format: 'protobuf', value, structure: fields } : { format: 'binary', value };
 }

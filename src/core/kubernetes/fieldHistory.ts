@@ -179,6 +179,6 @@ export function storedPathOf({ fields }: ObjectState, text: JsonValue, path: Fie
  * Returns true if a field of a document still has its stored value. Objects and lists with content count as unchanged,
  * because their fields are compared separately.
  */
-export function isCurrentField(inText: JsonValue | undefined, stored: JsonValue | undefined): boolean {
+export function hasStoredValue(inText: JsonValue | undefined, stored: JsonValue | undefined): boolean {
   return inText !== undefined && stored !== undefined && (isLeaf(inText) ? equalJson(inText, stored) : !isLeaf(stored));
 }

@@ -11,7 +11,7 @@ import { findListKeys } from './internal/schema/listKeys';
 import { fieldFacts } from './internal/validation/messageRules';
 import type { FieldPath, JsonObject, JsonValue } from './json';
 import { isJsonObject, listAt, objectAt, objectsAt } from './json';
-import { without } from './objectCopies';
+import { withoutFields } from './objectCopies';
 import type { FieldType, MessageType } from './schema';
 import { findKind, findMessage } from './schema';
 
@@ -82,7 +82,7 @@ function messageShape(type: MessageType): FieldShape {
       }
       const { isRequired, values } = fieldFacts(type, field.name);
       const element = { ...elementShape(field), values };
-      const given = withDefaults(type, without(siblings, field.name))[field.name];
+      const given = withDefaults(type, withoutFields(siblings, field.name))[field.name];
       // A zero value that Go would omit is not a default.
       const isDefault = typeof given !== 'object' && (field.isPointer || Boolean(given));
       const shape = field.shape === 'single' ? element : collection(field.shape, element);

@@ -1,5 +1,5 @@
 /** Commands of kubectl for objects whose names come from a cluster. They run nothing else, whatever the names are. */
-import { keepingBytes, usesPowerShell } from '../base/localShell';
+import { usesPowerShell, withBinaryPipes } from '../base/localShell';
 import type { ObjectKey } from './registryObjects';
 import { isResourceName, objectOfKey } from './registryObjects';
 import type { RegistryKey } from './registryPath';
@@ -89,7 +89,7 @@ export function finalizeCommand(key: Uint8Array, finalizer?: 'kubernetes'): stri
   // cmd would pass single quotes on to jq.
   const filter = usesPowerShell() ? `.spec.finalizers=${list}` : `'.spec.finalizers = ${list}'`;
   const jq = finalizer ? `jq --arg finalizer ${finalizer} ${filter}` : `jq ${filter}`;
-  return keepingBytes(
+  return withBinaryPipes(
     `kubectl get namespace ${name} -o json | ${jq} | kubectl replace --raw /api/v1/namespaces/${name}/finalize -f -`,
   );
 }

@@ -8,7 +8,7 @@ import { isHelmConfigMap } from './helmRelease';
 import { addressNotes, cleanedFields } from './internal/manifests/cleanedFields';
 import { currentDefinition } from './internal/manifests/currentDefinition';
 import { isJsonObject, type JsonObject, objectAt, objectsAt, textAt } from './json';
-import { fieldsThat, withField, without } from './objectCopies';
+import { filterFields, withField, withoutFields } from './objectCopies';
 import { groupOf, placesOf } from './objectKinds';
 import { writeYaml } from './writeYaml';
 
@@ -42,11 +42,11 @@ function placeOfKind(apiVersion: string, kind: string): number {
     return places.get('Secret') ?? placeOfOthers;
   }
   // Other groups use the same names: Knative has a Service of its own.
-  return (isBuiltIn(groupOf(apiVersion)) ? places.get(kind) : undefined) ?? placeOfOthers;
+  return (isBuiltInGroup(groupOf(apiVersion)) ? places.get(kind) : undefined) ?? placeOfOthers;
 }
 
 /** Returns true for the groups of Kubernetes itself. Custom resources can be in a group below `k8s.io` too. */
-export function isBuiltIn(group: string): boolean {
+export function isBuiltInGroup(group: string): boolean {
   return !group.includes('.') || group.endsWith('.k8s.io');
 }
 
@@ -64,10 +64,10 @@ export interface Manifest {
 }
 
 /**
- * Why a value has no manifest: it is `noObject` of Kubernetes, `encrypted`, `compressed`, `damaged`, or of an `unknownKind`;
- * Kubernetes has `made` the object and makes it anew; it is `finished`, so that applying it would run it again; or it
- * is `deceptive`: `kubectl` would create something else than what is stored under this key. `compacted` values can no
- * longer be read.
+ * Why a value has no manifest: it is `noObject` of Kubernetes, `encrypted`, `compressed`, `damaged`, or of an
+ * `unknownKind`; Kubernetes has `made` the object and makes it anew; it is `finished`, so that applying it would run it
+ * again; or it is `deceptive`: `kubectl` would create something else than what is stored under this key. `compacted`
+ * values can no longer be read.
  */
 export type OmissionReason =
   | 'noObject'
@@ -115,13 +115,13 @@ export function manifestOf(
     return { omitted: 'deceptive' };
   }
   const current = kind === 'CustomResourceDefinition' ? currentDefinition(object) : object;
-  const { object: cleaned, notes } = isBuiltIn(groupOf(apiVersion))
+  const { object: cleaned, notes } = isBuiltInGroup(groupOf(apiVersion))
     ? cleanedFields(current, kind)
     : { object: current, notes: [] };
   return {
     apiVersion: typeof current.apiVersion === 'string' ? current.apiVersion : apiVersion,
     kind,
-    object: withField(without(cleaned, 'status'), 'metadata', metadataOf(cleaned)),
+    object: withField(withoutFields(cleaned, 'status'), 'metadata', metadataOf(cleaned)),
     // What is unknown of the metadata is part of the object's identity, which is left out.
     notes: unknownFields?.some(({ path }) => !/(?:^|\.)metadata$/.test(path))
       ? [...notes, 'Fields that are unknown here are missing.']
@@ -189,7 +189,7 @@ function isMadeAnew(object: JsonObject, group: string, kind: string): boolean {
   if (madeByOpenShift[kind] === group) {
     return true;
   }
-  if (!isBuiltIn(group)) {
+  if (!isBuiltInGroup(group)) {
     return false;
   }
   const metadata = objectAt(object, 'metadata');
@@ -237,7 +237,7 @@ function isOwned(metadata: JsonObject, kind: string): boolean {
   if (kind === 'ReplicationController' && owner.kind === 'DeploymentConfig') {
     return true;
   }
-  if (!isBuiltIn(groupOf(owner.apiVersion))) {
+  if (!isBuiltInGroup(groupOf(owner.apiVersion))) {
     return false;
   }
   return ownedKinds.has(kind) || owner.kind === 'Pod';
@@ -275,8 +275,8 @@ const droppedAnnotations = new Set([
  * does not exist (k8s.io/kubernetes, pkg/controller/garbagecollector).
  */
 function metadataOf(object: JsonObject): JsonObject {
-  const metadata = fieldsThat(objectAt(object, 'metadata'), name => keptMetadata.has(name));
-  const annotations = fieldsThat(objectAt(metadata, 'annotations'), name => !droppedAnnotations.has(name));
+  const metadata = filterFields(objectAt(object, 'metadata'), name => keptMetadata.has(name));
+  const annotations = filterFields(objectAt(metadata, 'annotations'), name => !droppedAnnotations.has(name));
   const finalizers = Array.isArray(metadata.finalizers) ? metadata.finalizers.filter(isOfUser) : [];
   return withField(
     withField(metadata, 'annotations', annotations),

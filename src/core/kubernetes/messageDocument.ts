@@ -21,7 +21,7 @@ import { ProblemList } from './internal/encode/problemList';
 import { readText } from './internal/encode/readYamlText';
 import { findMessageProblems, libraryValue } from './internal/messages/messageProblems';
 import { childOf, isJsonObject, type JsonValue } from './json';
-import { fitOf } from './messageFit';
+import { measureMessageFit } from './messageFit';
 import { descriptorOf, type MessageType, registryOf } from './messageType';
 import { decodeContent, isTooLargeToUnpack } from './unpackValue';
 import { writeYaml } from './writeYaml';
@@ -50,7 +50,7 @@ const maxNamesAtOnce = 64 * 1024;
 
 /** Returns true if a small value that is not packed has a short text. */
 export function hasShortText(value: Uint8Array, type: MessageType): boolean {
-  return fitOf(value, descriptorOf(type), registryOf(type.schema)).namesLength <= maxNamesAtOnce;
+  return measureMessageFit(value, descriptorOf(type), registryOf(type.schema)).namesLength <= maxNamesAtOnce;
 }
 
 /**
@@ -68,13 +68,14 @@ function readMessage(
   const registry = registryOf(type.schema);
   const content = decodeContent(emptyBytes, value, undefined, maxUnpacked);
   // Snappy has no signature: the bytes 08 1c are both the number 28 in field 1 and the beginning of eight packed bytes.
-  const mayBePacked = content.layers?.[0] === 'snappy' && fitOf(value, descriptor, registry).kind === 'whole';
+  const mayBePacked =
+    content.layers?.[0] === 'snappy' && measureMessageFit(value, descriptor, registry).kind === 'whole';
   const decoded = mayBePacked ? decodeValue(emptyBytes, value) : content;
   const { format, value: bytes, text } = decoded;
   if (!['protobuf', 'binary', 'text', 'json', 'yaml'].includes(format) || isTooLargeToUnpack(decoded)) {
     return undefined;
   }
-  const { kind, lostField, namesLength } = fitOf(bytes, descriptor, registry);
+  const { kind, lostField, namesLength } = measureMessageFit(bytes, descriptor, registry);
   // Many words are unknown fields by chance. A line feed is how a string in field 1 begins, and hardly a text.
   const isText = kind === 'partial' && text !== undefined && !text.startsWith('\n');
   if (kind === 'none' || isText || namesLength > maxNames) {

@@ -40,7 +40,7 @@ type Content = Pick<DescField, 'scalar' | 'enum' | 'message' | 'utf8Validation'>
 };
 
 /** Returns how much of the bytes a type describes. Never throws. */
-export function fitOf(bytes: Uint8Array, type: DescMessage, registry: Registry): MessageFit {
+export function measureMessageFit(bytes: Uint8Array, type: DescMessage, registry: Registry): MessageFit {
   let lostField: string | undefined;
   let namesLength = 0;
   const lose = (path: readonly string[]) => {

@@ -3,8 +3,8 @@ import type { JsonObject, JsonValue } from './json';
 import { isJsonObject } from './json';
 
 /** Returns a copy without some fields. */
-export function without(object: JsonObject, ...names: readonly string[]): JsonObject {
-  return fieldsThat(object, name => !names.includes(name));
+export function withoutFields(object: JsonObject, ...names: readonly string[]): JsonObject {
+  return filterFields(object, name => !names.includes(name));
 }
 
 /** Returns a copy without a field of its metadata; the value itself if it has no metadata. */
@@ -20,12 +20,12 @@ export function withoutMetadataField<Value extends JsonValue | undefined>(
 }
 
 /** Returns a copy with the fields whose name and value pass a test. */
-export function fieldsThat(object: JsonObject, passes: (name: string, value: JsonValue) => boolean): JsonObject {
+export function filterFields(object: JsonObject, passes: (name: string, value: JsonValue) => boolean): JsonObject {
   return Object.fromEntries(Object.entries(object).filter(([name, value]) => passes(name, value)));
 }
 
 /** Returns a copy in which a field has a new value. An empty object removes the field. */
 export function withField(object: JsonObject, name: string, value: JsonValue): JsonObject {
   const isEmpty = isJsonObject(value) && Object.keys(value).length === 0;
-  return isEmpty ? without(object, name) : { ...object, [name]: value };
+  return isEmpty ? withoutFields(object, name) : { ...object, [name]: value };
 }

@@ -4,7 +4,7 @@
 import { presentItems } from '../base/collections';
 import type { FieldPath, JsonObject } from './json';
 import { equalJson, objectAt, objectsAt } from './json';
-import { without } from './objectCopies';
+import { withoutFields } from './objectCopies';
 
 export interface Omission {
   /** `unallocated`: an address or a port is missing. */
@@ -16,7 +16,7 @@ export interface Omission {
  * Returns the omissions of an edited object.
  * @param stored Undefined for a new object.
  */
-export function omissionsOf(object: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
+export function findOmittedFields(object: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
   const isService = object.apiVersion === 'v1' && object.kind === 'Service';
   return presentItems([
     stored && keepsGeneration(object, stored) && ({ code: 'generation', path: ['metadata', 'generation'] } as const),
@@ -39,7 +39,7 @@ function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
 
 /** Returns true if two objects differ at most in their metadata and their status. */
 export function hasSameDesiredState(object: JsonObject, other: JsonObject): boolean {
-  const desired = (each: JsonObject) => without(each, 'apiVersion', 'metadata', 'status');
+  const desired = (each: JsonObject) => withoutFields(each, 'apiVersion', 'metadata', 'status');
   return equalJson(desired(object), desired(other));
 }
 

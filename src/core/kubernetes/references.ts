@@ -58,7 +58,7 @@ const descriptive: ReadonlySet<unknown> = new Set(
 );
 
 /** Returns true if the object that a reference names is expected to exist, so that its absence deserves a warning. */
-export function isExpected(object: JsonValue, { path, kind, isGuess }: Reference): boolean {
+export function isReferenceRequired(object: JsonValue, { path, kind, isGuess }: Reference): boolean {
   if (!isJsonObject(object) || isGuess || object.kind === 'Event' || path.some(part => descriptive.has(part))) {
     return false;
   }

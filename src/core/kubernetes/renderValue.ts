@@ -6,7 +6,7 @@ import type { JsonObject, JsonValue } from './json';
 import { isJsonObject } from './json';
 import { withoutMetadataField } from './objectCopies';
 import { renderHex, structureLines } from './renderHex';
-import { readStructure } from './wireStructure';
+import { readWireStructure } from './wireStructure';
 import { beginDocument, takeIndentation, writeYaml } from './writeYaml';
 
 /** What to omit when a value is rendered as text. */
@@ -76,7 +76,7 @@ function nameless({ object, structure, unknownFields, value }: DecodedValue): st
 }
 
 function unknownLines({ path, start, end }: UnknownField, value: Uint8Array): string[] {
-  return [path === '' ? '(object)' : path, ...structureLines(readStructure(value, start, end).fields, '  ')];
+  return [path === '' ? '(object)' : path, ...structureLines(readWireStructure(value, start, end).fields, '  ')];
 }
 
 /** Spaces per level, as in kubectl's output. */

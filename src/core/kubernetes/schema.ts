@@ -212,4 +212,4 @@ function isScalar(type: FieldType['type']): boolean {
 }
 
 /** `structure` omits embedded JSON, whose errors affect no other field. */
-export type Check = 'structure' | 'everything';
+export type DecodingCheck = 'structure' | 'everything';

@@ -76,7 +76,7 @@ function isTimeZone(text: string): boolean {
   }
 }
 
-export const formats = {
+export const stringFormats = {
   dnsLabel: isLabel,
   /** RFC 1035. */
   letterLabel: text => isLabel(text) && /^[a-z]/.test(text),
@@ -116,4 +116,4 @@ export const formats = {
   json: text => tryParseJson(text) !== undefined,
 } satisfies Record<string, (text: string) => boolean>;
 
-export type FormatName = keyof typeof formats;
+export type FormatName = keyof typeof stringFormats;

@@ -45,7 +45,7 @@ export type TableLayouts = Readonly<Record<TableWidth, TableLayout>>;
 /** Every row has an age, and says if its object is being deleted. */
 export const commonFields = selectFields('metadata.creationTimestamp', 'metadata.deletionTimestamp');
 
-export const none = '<none>';
+export const noneCell = '<none>';
 
 export function ageSince(time: number | undefined): Cell {
   return time === undefined ? '<unknown>' : { time };

@@ -4,7 +4,7 @@
  * field per line.
  */
 import { presentItems } from '../base/collections';
-import { filledLines } from '../base/textLines';
+import { nonEmptyLines } from '../base/textLines';
 
 export interface OutlineEntry {
   readonly name: string;
@@ -62,7 +62,7 @@ export function outlineOfText(text: string): readonly OutlineEntry[] {
   /** The last line that is not empty. Entries that are closed end there. */
   let lastLine = 0;
   let rest: OutlineEntry | undefined;
-  for (const filled of filledLines(text)) {
+  for (const filled of nonEmptyLines(text)) {
     const line = filled.line;
     const content = filled.content.trimEnd();
     const indent = content.length - content.trimStart().length;

@@ -32,7 +32,7 @@ export interface Structure {
 }
 
 /** Returns the fields within a range, up to the first one that cannot be read. Never throws. */
-export function readStructure(bytes: Uint8Array, start: number, end: number): Structure {
+export function readWireStructure(bytes: Uint8Array, start: number, end: number): Structure {
   const fields: WireField[] = [];
   try {
     readWireFields(new WireReader(bytes, start, end), fields, 0, { left: maxFields });

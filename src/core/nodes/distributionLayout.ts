@@ -2,7 +2,7 @@
 import type { ClientFiles } from './nodeSetup';
 
 /** Where a distribution keeps its etcd, according to its documentation. A probe of a node says what is really there. */
-export interface Layout {
+export interface DistributionLayout {
   readonly label: string;
   readonly dataDirectory: string;
   /** The systemd unit that starts etcd, or the kubelet that does. */

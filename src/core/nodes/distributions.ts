@@ -1,5 +1,5 @@
 /** All distributions, and which of them runs on a node. A distribution with procedures has its own file. */
-import type { Layout } from './distributionLayout';
+import type { DistributionLayout } from './distributionLayout';
 import type { Distribution, MemberTraces } from './internal/distributions/distribution';
 import { apiServerClientIn, clientIn } from './internal/distributions/distribution';
 import { k0s } from './internal/distributions/k0s';
@@ -9,28 +9,28 @@ import { other } from './internal/distributions/other';
 import { k3s, rke2 } from './internal/distributions/rancher';
 import { systemd } from './internal/distributions/systemd';
 import { talos } from './internal/distributions/talos';
-import { kubeadmCertificateFolders, manifests } from './kubeadmLayout';
+import { kubeadmCertificateFolders, manifestsFolder } from './kubeadmLayout';
 import { usualDataDirectory } from './nodePaths';
 import type { NodeProfile } from './nodeProfile';
 import type { DistributionId, NodeSetup, System } from './nodeSetup';
-import { blanks, systems } from './nodeSetup';
+import { setupPlaceholders, systems } from './nodeSetup';
 
-const canonical: Layout = {
+const canonical: DistributionLayout = {
   label: 'Canonical Kubernetes',
   dataDirectory: '/var/snap/k8s/common/var/lib/etcd/data',
   client: apiServerClientIn('/etc/kubernetes/pki'),
   lacksStaticPods: true,
 };
 
-const minikube: Layout = {
+const minikube: DistributionLayout = {
   label: 'minikube',
   dataDirectory: '/var/lib/minikube/etcd',
   service: 'kubelet',
-  manifests,
+  manifests: manifestsFolder,
   client: apiServerClientIn('/var/lib/minikube/certs'),
 };
 
-const microk8s: Layout = {
+const microk8s: DistributionLayout = {
   label: 'MicroK8s',
   dataDirectory: '/var/snap/microk8s/common/var/run/etcd',
   service: 'snap.microk8s.daemon-etcd',
@@ -38,7 +38,7 @@ const microk8s: Layout = {
   clientPort: 12379,
 };
 
-const kubespray: Layout = {
+const kubespray: DistributionLayout = {
   label: 'Kubespray',
   dataDirectory: usualDataDirectory,
   service: 'etcd',
@@ -52,7 +52,7 @@ const kubespray: Layout = {
 };
 
 /** If the files or the keys of several are present, the first one counts: RKE2 also has the keys of k3s. */
-export const distributions: Readonly<Record<DistributionId, Layout> & Record<System, Distribution>> = {
+export const distributions: Readonly<Record<DistributionId, DistributionLayout> & Record<System, Distribution>> = {
   openshift,
   rke2,
   k3s,
@@ -66,7 +66,7 @@ export const distributions: Readonly<Record<DistributionId, Layout> & Record<Sys
   talos,
 };
 
-export const allDistributions: readonly (Layout & { readonly id: DistributionId })[] = Object.entries(
+export const allDistributions: readonly (DistributionLayout & { readonly id: DistributionId })[] = Object.entries(
   distributions,
 ).map(([id, layout]) => ({ ...layout, id: id as DistributionId }));
 
@@ -95,7 +95,7 @@ export function recognizeSystem(traces: MemberTraces): System | undefined {
 }
 
 /** Returns the system that a text is from, by the words of its commands and programs. */
-export function recognizeWords(text: string): System | undefined {
+export function recognizeSystemInText(text: string): System | undefined {
   return allDistributions
     .map(({ id }) => id)
     .filter(isSystem)
@@ -116,11 +116,11 @@ export function assumeSetup(system: NodeSetup['system'], known: Partial<NodeSetu
     system,
     host: known.host ?? known.name ?? '',
     // A leading hyphen would be an option, and the other characters separate the members in `--initial-cluster`.
-    name: known.name && /^\w[^,=\s]*$/.test(known.name) ? known.name : blanks.name,
-    peerUrl: known.peerUrl && /^\w[^=\s]*$/.test(known.peerUrl) ? known.peerUrl : blanks.peerUrl,
+    name: known.name && /^\w[^,=\s]*$/.test(known.name) ? known.name : setupPlaceholders.name,
+    peerUrl: known.peerUrl && /^\w[^=\s]*$/.test(known.peerUrl) ? known.peerUrl : setupPlaceholders.peerUrl,
     dataDirectory: known.dataDirectory ?? usual.dataDirectory,
     endpoint: known.endpoint ?? `${usual.client ? 'https' : 'http'}://127.0.0.1:2379`,
     client: known.client ?? usual.client,
-    unit: known.unit ?? usual.service ?? blanks.unit,
+    unit: known.unit ?? usual.service ?? setupPlaceholders.unit,
   };
 }

@@ -2,9 +2,9 @@
 import type { Commands } from './internal/drivers/driver';
 import type { CertificateRole } from './nodeStep';
 
-export const manifests = '/etc/kubernetes/manifests';
+export const manifestsFolder = '/etc/kubernetes/manifests';
 /** The kubelet reads every file in its folder, so a manifest waits outside of it. */
-export const stoppedManifests = '/etc/kubernetes/stopped';
+export const stoppedManifestsFolder = '/etc/kubernetes/stopped';
 export const adminConfiguration = '/etc/kubernetes/admin.conf';
 export const adminKubectl = `kubectl --kubeconfig=${adminConfiguration} --request-timeout=10s`;
 
@@ -13,7 +13,7 @@ export const adminKubectl = `kubectl --kubeconfig=${adminConfiguration} --reques
  * empty.
  */
 export const findEncryptionConfiguration: Commands = [
-  `server=$({ cat ${manifests}/kube-apiserver.yaml || cat ${stoppedManifests}/kube-apiserver.yaml ||\n  systemctl cat kube-apiserver || true; } 2>/dev/null)`,
+  `server=$({ cat ${manifestsFolder}/kube-apiserver.yaml || cat ${stoppedManifestsFolder}/kube-apiserver.yaml ||\n  systemctl cat kube-apiserver || true; } 2>/dev/null)`,
   String.raw`keys=$(echo "$server" | sed -nE 's,^[^#]*--encryption-provider-config[= ]"?(/[^ "\\]+).*,\1,p' | tail -n 1)`,
   // A volume can have a different path on the node.
   `for volume in $(echo "$server" | sed -n 's,^ *path: /,/,p')\n  do [ -f "$keys" ] || [ ! -f "$volume/\${keys##*/}" ] || keys=$volume/\${keys##*/}; done`,
@@ -22,10 +22,11 @@ export const findEncryptionConfiguration: Commands = [
 /** Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with a separate etcd. */
 export const kubeadmCertificateFolders = ['/etc/kubernetes', '/etc/ssl/etcd'];
 
-export const pki = '/etc/kubernetes/pki';
+export const pkiFolder = '/etc/kubernetes/pki';
 
 /**
- * The name of each certificate in the commands of kubeadm, and the paths of its pair and of its CA below {@link pki}.
+ * The name of each certificate in the commands of kubeadm, and the paths of its pair and of its CA below {@link
+ * pkiFolder}.
  */
 export const kubeadmCertificates = {
   server: { name: 'etcd-server', pair: 'etcd/server', ca: 'etcd/ca' },

@@ -5,10 +5,10 @@ import { findSettings } from './internal/distributions/systemd';
 import type { Commands } from './internal/drivers/driver';
 import { findWorkFolder } from './nodePaths';
 import type { NodeSetup } from './nodeSetup';
-import { blanks } from './nodeSetup';
+import { setupPlaceholders } from './nodeSetup';
 import type { NodeStep, StepKind } from './nodeStep';
 import { defineAsOwner, defineFindOwner, defineIsTrusted } from './ownership';
-import { check } from './scriptGuards';
+import { requireCondition } from './scriptGuards';
 
 /**
  * Returns the commands of a step; undefined if a person has to carry it out.
@@ -42,9 +42,11 @@ export function writeScript(node: NodeSetup, run: string, commands: Commands): s
 
 /** The quotes keep an editor from replacing the blank in all places. */
 function checkBlanks(script: string): Commands {
-  return Object.values(blanks)
+  return Object.values(setupPlaceholders)
     .filter(blank => new RegExp(`\\b${blank}\\b`).test(script))
-    .map(blank => check(`[ ${blank} != ${blank.replace('_', "''_")} ]`, `Replace ${blank} everywhere first.`));
+    .map(blank =>
+      requireCondition(`[ ${blank} != ${blank.replace('_', "''_")} ]`, `Replace ${blank} everywhere first.`),
+    );
 }
 
 /** Returns the definitions that the commands use. */

@@ -17,7 +17,7 @@ export interface ClientFiles {
 }
 
 /** The words that replace what is unknown. A script refuses to run until they are filled in. */
-export const blanks = {
+export const setupPlaceholders = {
   host: 'NODE_ADDRESS',
   name: 'MEMBER_NAME',
   peerUrl: 'PEER_URL',

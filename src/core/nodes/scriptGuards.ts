@@ -2,10 +2,10 @@
 import { shellWord } from '../base/shellQuoting';
 
 /** Seconds. A member with a database of 8 GiB needs minutes to open it, and longer to receive it. */
-export const patience = { brief: 60, start: 300, transfer: 900 } as const;
+export const maxWaitSeconds = { brief: 60, start: 300, transfer: 900 } as const;
 
 /** Returns a command that ends the script with a message unless a condition holds. */
-export function check(condition: string, message: string): string {
+export function requireCondition(condition: string, message: string): string {
   return `${condition} ||\n  fail ${shellWord(message)}`;
 }
 
@@ -24,19 +24,19 @@ export function isSimpleFlag([name, value]: readonly [string, string | null]): b
 
 /** Returns a command that ends the script unless root can safely run a program. */
 export function requireTrusted(program: string): string {
-  return check(`is_trusted ${program}`, `${program} is missing, or a user other than root can replace it.`);
+  return requireCondition(`is_trusted ${program}`, `${program} is missing, or a user other than root can replace it.`);
 }
 
 /** Bytes. etcd allocates the current and the next file of its write-ahead log in advance, and needs room to grow. */
 const logBytes = 192 * 1024 ** 2;
 
 /** Returns the free bytes that a member requires to start with a database of this size. */
-export function addLogSpace(databaseBytes: number): number {
+export function requiredFreeBytes(databaseBytes: number): number {
   return databaseBytes + logBytes;
 }
 
 /** Returns the command that checks that a file leaves etcd enough room. @param folder Quoted. */
 export function checkFreeSpace(folder: string, bytes: number): string {
-  const mebibytes = Math.ceil(addLogSpace(bytes) / 1024 ** 2);
+  const mebibytes = Math.ceil(requiredFreeBytes(bytes) / 1024 ** 2);
   return `[ $(df -m --output=avail ${folder} | tail -n 1) -ge ${mebibytes} ] ||\n  fail ${folder}' requires ${mebibytes} MiB of free space.'`;
 }

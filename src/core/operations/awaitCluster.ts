@@ -51,7 +51,7 @@ export async function awaitCluster(
       return facts;
     }
     if (performance.now() - startedAt > Math.min(patienceMilliseconds, patienceWith(surprise))) {
-      throw stopped(progress, surprise);
+      throw planStoppedError(progress, surprise);
     }
     onWait?.(surprise);
     await pause(checkInterval, undefined);
@@ -95,7 +95,7 @@ export async function checkPlan(store: EtcdReader, plan: Plan, options: AwaitOpt
  * @param step is checked again before each attempt but the first.
  * @throws {EtcdscopeError} `operation.stopped` if it still refuses after the usual patience; the errors of the change.
  */
-export async function onceConnected<Result>(
+export async function retryUntilConnected<Result>(
   step: PlanStep,
   progress: PlanInProgress,
   change: () => Promise<Result>,
@@ -108,7 +108,7 @@ export async function onceConnected<Result>(
       throwUnless(error, 'cluster.membersNotReady');
     }
     if (performance.now() - startedAt > patienceMilliseconds) {
-      throw stopped(progress, { reason: 'notConnected' });
+      throw planStoppedError(progress, { reason: 'notConnected' });
     }
     onWait?.({ reason: 'notConnected' });
     await pause(checkInterval, undefined);
@@ -134,7 +134,7 @@ export async function untilSnapshotSent(
   let waited = 0;
   while (await isSendingSnapshot(progress.store.memberAccess, { id: step.member, endpoint }, metricsMilliseconds)) {
     if (performance.now() - startedAt > patienceMilliseconds) {
-      throw stopped(progress, surprise);
+      throw planStoppedError(progress, surprise);
     }
     onWait?.(surprise);
     await pause(checkInterval, undefined);
@@ -154,7 +154,7 @@ export function awaitStep(step: PlanStep, progress: PlanInProgress, options: Awa
 }
 
 /** Returns the error of a plan that stops because of a surprise. */
-export function stopped({ store, plan }: PlanInProgress, { reason, member }: Surprise): EtcdscopeError {
+export function planStoppedError({ store, plan }: PlanInProgress, { reason, member }: Surprise): EtcdscopeError {
   const name = plan.members.find(({ id }) => id === member)?.name || member?.toString(16);
   return new EtcdscopeError('operation.stopped', { endpoint: store.endpoints[0], reason, member: name });
 }

@@ -5,7 +5,7 @@ import type { ClusterMember } from '../etcd/memberStatus';
 import type { Release } from '../health/advisories';
 import { compareReleases, isUnknownRelease, newestReleases, parseRelease } from '../health/advisories';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { conditionOf, wasNotAsked } from '../health/quorum';
+import { judgeClusterCondition, wasNotAsked } from '../health/quorum';
 import type { SnapshotMember } from '../snapshot/snapshotDescription';
 import type { RefusedFlag } from './etcdFlags';
 import { hasEtcdSettings, refusedFlags } from './etcdFlags';
@@ -206,7 +206,7 @@ function clusterObstacles(facts: ClusterFacts): readonly UpgradeObstacle[] {
   const downgrade = runningDowngrade(facts);
   return presentItems([
     !memberList.value && ({ id: 'membersUnknown' } as const),
-    conditionOf(facts).outage && ({ id: 'noQuorum' } as const),
+    judgeClusterCondition(facts).outage && ({ id: 'noQuorum' } as const),
     unreachable.length > 0 && ({ id: 'unreachable', members: unreachable.map(nameOf) } as const),
     unknown.length > 0 && ({ id: 'unknown', members: unknown.map(nameOf) } as const),
     ...[...alarms].map(([alarm, names]) => ({ id: 'alarm', alarm, members: [...names] }) as const),

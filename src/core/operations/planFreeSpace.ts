@@ -1,8 +1,8 @@
 import { presentItems } from '../base/collections';
-import { hashKv } from '../health/hashCheck';
+import { hashCheck } from '../health/hashCheck';
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
 import type { HealthCheck } from '../health/healthReport';
-import { type MemberSpace, spaceOf } from '../health/memberSpace';
+import { type MemberSpace, memberSpaceOf } from '../health/memberSpace';
 import { classifyAbsence, hasSharedEndpoint } from '../health/quorum';
 import { spaceConcern } from '../health/spaceConcern';
 import { defaultThresholds } from '../health/thresholds';
@@ -124,7 +124,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
   const raised = spaceAlarms(facts);
   const { clusterId, members } = maintenancePlanOf(facts, [], options);
   const isRoomy = facts.members.every(member => {
-    const space = spaceOf(member);
+    const space = memberSpaceOf(member);
     return (space.size ?? Number.POSITIVE_INFINITY) < (quotaOf(space, options) ?? 0) * roomyQuotaUse;
   });
   const isAlarmOnly = raised.length > 0 && isRoomy && options.compactRevision === undefined;
@@ -146,7 +146,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     ...(liveBytes !== undefined && { liveBytes }),
     hasHistory: (facts.compaction.value?.currentRevision ?? 0n) > (facts.compaction.value?.compactRevision ?? 0n),
     ...(facts.compaction.value?.compactRevision === 0n && !facts.kubernetes && { lacksCompaction: true as const }),
-    ...(hashKv.evaluate(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
+    ...(hashCheck.evaluate(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
     ...(compactRevision > 0n && keptHistory !== undefined && { keptHistory }),
     largest,
     ...(concern && { concern }),
@@ -184,7 +184,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
 export function planOf(facts: ClusterFacts, steps: readonly PlanStep[], options: FreeSpaceOptions = {}): Plan {
   const members = facts.members.map((member): PlanMember => {
     const { id, name, peerUrls, isLearner } = member;
-    const quota = quotaOf(spaceOf(member), options);
+    const quota = quotaOf(memberSpaceOf(member), options);
     return { id, name, peerUrls, isLearner, ...(quota !== undefined && { quota }) };
   });
   return {
@@ -268,7 +268,7 @@ function liveBytesOf({ kubernetes, otherPrefixes, valueSizes, members }: HealthF
   const live =
     parts.reduce((sum, { count, estimatedBytes }) => sum + estimatedBytes + count * bytesPerKey, 0) / pageFill;
   // More than there is.
-  const isTooMuch = live > Math.max(...members.map(member => spaceOf(member).inUse ?? 0));
+  const isTooMuch = live > Math.max(...members.map(member => memberSpaceOf(member).inUse ?? 0));
   return isWhole && !isTooMuch ? live : undefined;
 }
 
@@ -287,7 +287,7 @@ function forecast(
   liveBytes: number | undefined,
   kept: number,
 ): readonly SpaceForecast[] {
-  const found = spaceOf(member);
+  const found = memberSpaceOf(member);
   const { size, inUse = size } = found;
   if (size === undefined || inUse === undefined) {
     return [];

@@ -3,7 +3,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { count, record, text } from '../base/shape';
-import { readContent, sharedFolder } from '../base/workNotes';
+import { readNoteContent, sharedFolder } from '../base/workNotes';
 
 /** The progress of a guided operation. `steps` is the number of all its steps. */
 export interface JournalEntry {
@@ -29,15 +29,15 @@ export async function interruptedRun(
   clusterId: bigint,
   folder = sharedFolder('operations'),
 ): Promise<JournalEntry | undefined> {
-  const path = pathOf(clusterId, folder);
-  return (await isAlive(path)) ? undefined : read(path);
+  const path = journalPath(clusterId, folder);
+  return (await isJournalInUse(path)) ? undefined : readJournal(path);
 }
 
-export function pathOf(clusterId: bigint, folder: string): string {
+export function journalPath(clusterId: bigint, folder: string): string {
   return join(folder, `${clusterId.toString(16)}.json`);
 }
 
-export async function isAlive(path: string): Promise<boolean> {
+export async function isJournalInUse(path: string): Promise<boolean> {
   const modified = (await stat(path).catch(() => undefined))?.mtimeMs;
   // The clock of this machine can have been set back since.
   return modified !== undefined && Math.abs(Date.now() - modified) < silence;
@@ -45,7 +45,7 @@ export async function isAlive(path: string): Promise<boolean> {
 
 const isEntry = record({ run: text(), startedAt: count, steps: count, done: count });
 
-export async function read(path: string): Promise<StoredEntry | undefined> {
-  const entry = await readContent(path);
+export async function readJournal(path: string): Promise<StoredEntry | undefined> {
+  const entry = await readNoteContent(path);
   return isEntry(entry) && entry.startedAt <= Date.now() ? entry : undefined;
 }

@@ -1,6 +1,6 @@
 import { presentItems } from '../base/collections';
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
-import { hasSharedEndpoint, needsOwnHost, wasNotAsked } from '../health/quorum';
+import { hasSharedEndpoint, needsSshToItsNode, wasNotAsked } from '../health/quorum';
 import type { NodeStep } from '../nodes/nodeStep';
 import { startOf } from './internal/memberStart';
 import { isSilent } from './internal/stepConditions';
@@ -235,7 +235,7 @@ function obstaclesOf(
   if (!unseen) {
     return [{ reason: 'quorumLost' }];
   }
-  return [{ reason: needsOwnHost(unseen) ? 'memberOnOwnNode' : 'memberNotAsked', member: unseen.id }];
+  return [{ reason: needsSshToItsNode(unseen) ? 'memberOnOwnNode' : 'memberNotAsked', member: unseen.id }];
 }
 
 /** Returns true if a member is down: not if it is only unreachable from here, while the others are connected to it. */

@@ -2,7 +2,7 @@ import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, th
 import type { EtcdStore } from '../etcd/etcdStore';
 import { type ClusterFacts, settleAsFact } from '../health/healthFacts';
 import type { MemberSpace } from '../health/memberSpace';
-import { awaitCluster, awaitStep, type PlanInProgress, stopped } from './awaitCluster';
+import { awaitCluster, awaitStep, type PlanInProgress, planStoppedError } from './awaitCluster';
 import { RunJournal } from './internal/runJournal';
 import { compact, endpointOf, runStep, soon, spaceIn } from './internal/runStep';
 import { type Condition, conditionOfStep, isSilent, surpriseOf } from './internal/stepConditions';
@@ -128,7 +128,7 @@ class PlanRun {
         throwIfAborted(signal);
         await this.carryOut(step, index);
         if (!(await journal.finishStep())) {
-          throw stopped(this.progress, { reason: 'takenOver' });
+          throw planStoppedError(this.progress, { reason: 'takenOver' });
         }
       }
       return this.report('done');
@@ -239,12 +239,12 @@ class PlanRun {
         size - inUse >= minNoticeableBytes &&
         (spaceIn(after, step.member)?.size ?? 0) >= size
       ) {
-        throw stopped(this.progress, { reason: 'notFreed', member: step.member });
+        throw planStoppedError(this.progress, { reason: 'notFreed', member: step.member });
       }
     }
     const full = after.members.flatMap(({ alarms }) => alarms).find(({ type }) => type === 'NOSPACE');
     if (step.kind === 'proveWrites' && full) {
-      throw stopped(this.progress, { reason: 'aboveQuota', member: full.memberId });
+      throw planStoppedError(this.progress, { reason: 'aboveQuota', member: full.memberId });
     }
   }
 

@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
-import { free } from '../base/memory';
+import { freeMemory } from '../base/memory';
 import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
 import type { EtcdReader } from '../etcd/etcdReader';
@@ -438,6 +438,6 @@ export class BlockWriter {
       }
       bytesWritten = Math.max(0, bytesWritten - chunk.length);
     }
-    chunks.forEach(free);
+    chunks.forEach(freeMemory);
   }
 }

@@ -2,7 +2,7 @@
 
 import { EtcdscopeError } from '../base/errors';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { conditionOf } from '../health/quorum';
+import { judgeClusterCondition } from '../health/quorum';
 
 /** A member that answers. */
 export type SnapshotSource = MemberFacts & { readonly endpoint: string };
@@ -16,7 +16,7 @@ export type SnapshotSource = MemberFacts & { readonly endpoint: string };
  */
 export function snapshotSources(facts: ClusterFacts): readonly [SnapshotSource, ...SnapshotSource[]] {
   const appliedIndex = ({ status }: MemberFacts): bigint => status.value?.raftAppliedIndex ?? -1n;
-  const { outage } = conditionOf(facts);
+  const { outage } = judgeClusterCondition(facts);
   const isLeading = ({ id }: MemberFacts): boolean => !outage && id === facts.leader;
   // If most members agree, the median is one of them, also while writes keep their revisions slightly apart.
   const revisions = facts.members

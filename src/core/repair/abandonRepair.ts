@@ -5,7 +5,7 @@
  */
 import { shellWord } from '../base/shellQuoting';
 import { distributionOf } from '../nodes/distributions';
-import { manifests } from '../nodes/kubeadmLayout';
+import { manifestsFolder } from '../nodes/kubeadmLayout';
 import { nodeFolder } from '../nodes/nodePaths';
 import { writeScript } from '../nodes/nodeScript';
 import type { NodeSetup } from '../nodes/nodeSetup';
@@ -24,10 +24,10 @@ export interface NodeChanges {
   readonly isApiServerStopped: boolean;
 }
 
-export const startApiServer = `mv -n ${stoppedApiServer} ${manifests}/`;
+export const startApiServer = `mv -n ${stoppedApiServer} ${manifestsFolder}/`;
 
 /** @param run See `nameRun`. @throws as the shell does. */
-export async function readChanges(node: NodeSetup, run: string, shell: NodeShell): Promise<NodeChanges> {
+export async function readNodeChanges(node: NodeSetup, run: string, shell: NodeShell): Promise<NodeChanges> {
   const exists = async (path: string) => (await shell.run(writeScript(node, run, [`[ -e ${path} ]`]))).isSuccess;
   const stopMark = distributionOf(node).execution?.findStopMark(node).path;
   let restoredData: NodeChanges['restoredData'];
@@ -44,7 +44,7 @@ export async function readChanges(node: NodeSetup, run: string, shell: NodeShell
 }
 
 /** Returns true if some members have the restored data and others do not. They would start as two clusters. */
-export function isPartlySwapped(changes: readonly Pick<NodeChanges, 'restoredData' | 'hasOldData'>[]): boolean {
+export function isPartlyRestored(changes: readonly Pick<NodeChanges, 'restoredData' | 'hasOldData'>[]): boolean {
   const hasBegun = changes.some(({ restoredData, hasOldData }) => restoredData === 'inUse' || hasOldData);
   return hasBegun && changes.some(({ restoredData }) => restoredData === 'staged');
 }

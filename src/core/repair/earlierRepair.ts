@@ -28,6 +28,6 @@ export interface EarlierRepair {
   readonly missing: readonly string[];
 }
 
-export function isOpen(earlier: EarlierRepair | undefined): boolean {
+export function isRepairUnfinished(earlier: EarlierRepair | undefined): boolean {
   return earlier !== undefined && earlier.state !== 'finished' && earlier.state !== 'undone';
 }

@@ -6,15 +6,15 @@
 import { X509Certificate } from 'node:crypto';
 import type { Diagnosis } from '../diagnosis/diagnose';
 import { listProfiles } from '../diagnosis/diagnose';
-import type { Member } from '../diagnosis/knownMember';
+import type { KnownMember } from '../diagnosis/knownMember';
 import { assumeSetup, distributionOf, distributions, identifySystem } from '../nodes/distributions';
-import { adminConfiguration, adminKubectl, findEncryptionConfiguration, pki } from '../nodes/kubeadmLayout';
+import { adminConfiguration, adminKubectl, findEncryptionConfiguration, pkiFolder } from '../nodes/kubeadmLayout';
 import { lockFile } from '../nodes/nodePaths';
 import type { NodeProfile } from '../nodes/nodeProfile';
 import { localClient } from '../nodes/nodeProfile';
 import { writeScript } from '../nodes/nodeScript';
 import type { NodeSetup } from '../nodes/nodeSetup';
-import { blanks } from '../nodes/nodeSetup';
+import { setupPlaceholders } from '../nodes/nodeSetup';
 import type { NodeShell, ScriptResult } from '../nodes/nodeShell';
 import { isPlainValue, stoppedApiServer } from './observedCluster';
 import type { Doubt } from './repairRefusal';
@@ -24,7 +24,7 @@ export interface Machine extends Partial<KubernetesFacts> {
   readonly node: NodeSetup;
   readonly profile: NodeProfile;
   /** Absent if it runs only an API server, or nothing. */
-  readonly member: Member | undefined;
+  readonly member: KnownMember | undefined;
   readonly doubt: Doubt | undefined;
 }
 
@@ -71,11 +71,11 @@ export async function addKubernetesFacts(machine: Machine, shell: NodeShell): Pr
       ? await run(`timeout 20 ${adminKubectl} get --raw=/api/v1/namespaces/kube-system >/dev/null`)
       : undefined,
     adminExpiry: readExpiry(await read(`sed -n 's/^ *client-certificate-data: //p' ${adminConfiguration}`)),
-    authority: await read(`cat ${pki}/ca.crt`),
+    authority: await read(`cat ${pkiFolder}/ca.crt`),
   };
 }
 
-function readSetup(host: string, profile: NodeProfile, member: Member | undefined): NodeSetup {
+function readSetup(host: string, profile: NodeProfile, member: KnownMember | undefined): NodeSetup {
   const { flags, hostname, dataDirectory, endpoint } = profile;
   if (!member) {
     return assumeSetup('kubeadm', { host, name: hostname });
@@ -96,7 +96,7 @@ function chooseClient(profile: NodeProfile): NodeSetup['client'] {
   return profile.endpoint.startsWith('https:') ? localClient(profile) : {};
 }
 
-function findDoubtAboutNode(node: NodeSetup, profile: NodeProfile, member: Member | undefined): Doubt | undefined {
+function findDoubtAboutNode(node: NodeSetup, profile: NodeProfile, member: KnownMember | undefined): Doubt | undefined {
   if (profile.isLocked) {
     return { reason: 'locked', subject: lockFile };
   }
@@ -116,7 +116,7 @@ function checkSettings(node: NodeSetup, profile: NodeProfile): Doubt | undefined
     'initial-advertise-peer-urls': node.peerUrl,
     'data-dir': flags.get('data-dir')?.startsWith('/') ? node.dataDirectory : '',
   };
-  const isUsable = (value: string) => isPlainValue(value) && !Object.values<string>(blanks).includes(value);
+  const isUsable = (value: string) => isPlainValue(value) && !Object.values<string>(setupPlaceholders).includes(value);
   const unusable = flags.has('wal-dir') ? 'wal-dir' : Object.entries(values).find(([, value]) => !isUsable(value))?.[0];
   if (unusable) {
     return { reason: 'setting', subject: unusable };

@@ -4,16 +4,26 @@
  */
 import type { MemberState } from '../health/memberState';
 import { areMembersHealthy, doesMajorityAgree, isMajority } from '../health/memberState';
-import { addLogSpace } from '../nodes/scriptGuards';
+import { requiredFreeBytes } from '../nodes/scriptGuards';
 import type { EarlierRepair } from './earlierRepair';
-import { isOpen } from './earlierRepair';
+import { isRepairUnfinished } from './earlierRepair';
 import type { ObservedCluster, ObservedMember } from './observedCluster';
-import { findNamed, hasState, isOnNode, isPlainValue, isSamePeer, labelPeer, listHosts } from './observedCluster';
+import {
+  findNamedMembers,
+  hasState,
+  isOnNode,
+  isPlainValue,
+  isSamePeer,
+  labelPeer,
+  listHosts,
+} from './observedCluster';
 import type { KeptState, RepairKind } from './repairPlan';
 import type { RepairRefusal } from './repairRefusal';
-import { refuse } from './repairRefusal';
+import { refuseRepair } from './repairRefusal';
 
-/** What only a person can decide. Words name members as `findNamed` reads them; one that names none is ignored. */
+/**
+ * What only a person can decide. Words name members as `findNamedMembers` reads them; one that names none is ignored.
+ */
 export interface Decisions {
   /** These members may be removed. */
   readonly gone: readonly string[];
@@ -61,7 +71,7 @@ export function planCourse(observed: ObservedCluster, given: Decisions): RepairC
     cluster = predictEffect(cluster, next);
     decisions = omitUsedDecisions(decisions, next);
   }
-  return { actions, end: refuse('byHand') };
+  return { actions, end: refuseRepair('byHand') };
 }
 
 /** A backup is restored once. */
@@ -90,18 +100,18 @@ export function decideNextStep(cluster: ObservedCluster, decisions: Decisions): 
   if (gap) {
     return gap;
   }
-  const gone = findNamed(cluster, decisions.gone);
+  const gone = findNamedMembers(cluster, decisions.gone);
   const present = gone.filter(member => !canBeGone(member));
   if (present.length > 0) {
     return refuseFor('notGone', present);
   }
-  if (isHealthy(cluster) && !isOpen(earlier) && !decisions.backup && doubt?.reason !== 'locked') {
+  if (isHealthy(cluster) && !isRepairUnfinished(earlier) && !decisions.backup && doubt?.reason !== 'locked') {
     return 'healthy';
   }
   if (doubt) {
-    return decideBesideDoubt(cluster, decisions, doubt);
+    return decideForUnsupportedNode(cluster, decisions, doubt);
   }
-  if (earlier && isOpen(earlier) && !isSuperseded(earlier, decisions)) {
+  if (earlier && isRepairUnfinished(earlier) && !isSuperseded(earlier, decisions)) {
     return decideRest(cluster, earlier);
   }
   const strangers = members.filter(member => hasState(member, 'stranger'));
@@ -122,7 +132,7 @@ export function decideNextStep(cluster: ObservedCluster, decisions: Decisions): 
 }
 
 function refuseFor(reason: RepairRefusal['reason'], members: readonly ObservedMember[]): RepairRefusal {
-  return refuse(reason, ...members.map(labelPeer));
+  return refuseRepair(reason, ...members.map(labelPeer));
 }
 
 function canBeGone(member: ObservedMember): boolean {
@@ -145,7 +155,7 @@ function areOutvoted({ members }: ObservedCluster): boolean {
 }
 
 /** Freeing space consists of calls to etcd, so it does not matter what runs the members. */
-function decideBesideDoubt(cluster: ObservedCluster, decisions: Decisions, doubt: RepairRefusal): NextStep {
+function decideForUnsupportedNode(cluster: ObservedCluster, decisions: Decisions, doubt: RepairRefusal): NextStep {
   const isOnlySystem = cluster.members.every(({ node }) => !node?.doubt || node.doubt.reason === 'system');
   if (doubt.reason !== 'system' || !isOnlySystem) {
     return doubt;
@@ -171,13 +181,13 @@ export function restoresBackup({ plan: { kind, kept } }: EarlierRepair, backup: 
 function decideRest(cluster: ObservedCluster, earlier: NonNullable<ObservedCluster['earlier']>): NextStep {
   const { state, missing, plan, hosts } = earlier;
   if (state === 'undo') {
-    return refuse('undoing');
+    return refuseRepair('undoing');
   }
   if (missing.length > 0) {
-    return refuse('otherNodes', ...missing);
+    return refuseRepair('otherNodes', ...missing);
   }
   if (earlier.hasServedSince) {
-    return refuse('servedSince', plan.run);
+    return refuseRepair('servedSince', plan.run);
   }
   const given = plan.targets.map(host => hosts.get(host));
   return {
@@ -190,7 +200,7 @@ function decideRest(cluster: ObservedCluster, earlier: NonNullable<ObservedClust
 
 function decideBesideQuorum(cluster: ObservedCluster, decisions: Decisions, gone: readonly ObservedMember[]): NextStep {
   const { members, alarms } = cluster;
-  const chosen = findNamed(cluster, decisions.replace);
+  const chosen = findNamedMembers(cluster, decisions.replace);
   const isChosen = (member: ObservedMember) => chosen.includes(member);
   const serving = members.filter(member => hasState(member, 'serving'));
   const diverged = members.filter(member => hasState(member, 'diverged'));
@@ -243,10 +253,10 @@ function decideReplacement(
   if (unusable.length > 0) {
     return refuseFor('unusableName', unusable);
   }
-  const requiredBytes = addLogSpace(cluster.databaseBytes);
+  const requiredBytes = requiredFreeBytes(cluster.databaseBytes);
   const small = targets.filter(({ node }) => (node?.freeBytes ?? requiredBytes) < requiredBytes);
   if (small.length > 0) {
-    return { ...refuse('noSpace', ...listHosts(small)), requiredBytes };
+    return { ...refuseRepair('noSpace', ...listHosts(small)), requiredBytes };
   }
   return { kind: 'replace', targets, gone: [] };
 }
@@ -286,7 +296,7 @@ function explainRest(cluster: ObservedCluster, isBlocked: boolean, decided: read
     );
   }
   const removed = inState('removed');
-  return removed.length > 0 ? refuseFor('decideReplacement', removed) : refuse('byHand');
+  return removed.length > 0 ? refuseFor('decideReplacement', removed) : refuseRepair('byHand');
 }
 
 function decideWithoutQuorum(cluster: ObservedCluster, gone: readonly ObservedMember[]): NextStep {
@@ -305,7 +315,7 @@ function decideWithoutQuorum(cluster: ObservedCluster, gone: readonly ObservedMe
   }
   // A member that was removed has older data than the others, and joins afterwards if the person wants that.
   const targets = next.targets.filter(member => !hasState(member, 'removed'));
-  return targets.some(hasSurvivingFiles) ? { ...next, targets } : refuse('noData', ...listHosts(next.targets));
+  return targets.some(hasSurvivingFiles) ? { ...next, targets } : refuseRepair('noData', ...listHosts(next.targets));
 }
 
 function hasIntactData(member: ObservedMember): boolean {

@@ -4,13 +4,13 @@ import { isEtcdscopeError } from '../base/errors';
 import type { Diagnosis } from '../diagnosis/diagnose';
 import { hasObstacle } from '../diagnosis/finding';
 import { defaultQuota } from '../diagnosis/findingDetails';
-import type { Member } from '../diagnosis/knownMember';
+import type { KnownMember } from '../diagnosis/knownMember';
 import { parseInitialCluster, peerUrlOf } from '../diagnosis/knownMember';
 import { isEmptyMember } from '../diagnosis/liveAnswer';
 import { findListing, findMemberList } from '../diagnosis/membership';
 import type { MemberState } from '../health/memberState';
 import { distributionOf } from '../nodes/distributions';
-import { kubeadmCertificates, pki } from '../nodes/kubeadmLayout';
+import { kubeadmCertificates, pkiFolder } from '../nodes/kubeadmLayout';
 import type { NodeCertificate } from '../nodes/nodeProfile';
 import type { Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
@@ -21,14 +21,14 @@ import { findEarlierRepair, parseJournal } from './internal/repairJournal';
 import type { Machine } from './machines';
 import type { ObservedCluster, ObservedMember, ObservedNode } from './observedCluster';
 import type { RepairRefusal } from './repairRefusal';
-import { refuse } from './repairRefusal';
+import { refuseRepair } from './repairRefusal';
 
 const listHostsOfMachines = (machines: readonly Machine[]) => machines.map(({ node }) => node.host);
 
 /** What only copies of the data show. */
 export interface DataFacts {
   /** The members whose files cannot be used, although their logs do not show it. */
-  readonly corrupted?: readonly Member[];
+  readonly corrupted?: readonly KnownMember[];
   /** The members that the data lists. Logs have their addresses, but not their names. */
   readonly stored?: readonly Peer[];
 }
@@ -129,9 +129,11 @@ function findGap({ unread }: Diagnosis, machines: readonly Machine[]): RepairRef
       error.facts.reason !== 'nothingFound',
   );
   if (refusing.length > 0) {
-    return refuse('unreached', ...refusing.map(({ name }) => name));
+    return refuseRepair('unreached', ...refusing.map(({ name }) => name));
   }
-  return machines.some(({ member }) => member) ? undefined : refuse('unreached', ...listHostsOfMachines(machines));
+  return machines.some(({ member }) => member)
+    ? undefined
+    : refuseRepair('unreached', ...listHostsOfMachines(machines));
 }
 
 function readJournals(machines: readonly Machine[]): ReadonlyMap<string, RepairJournal> {
@@ -156,10 +158,10 @@ function findDoubt(
   const withMembers = machines.filter(({ member }) => member);
   const twins = [...groupBy(withMembers, ({ node }) => node.peerUrl).values()].find(same => same.length > 1);
   if (twins) {
-    return refuse('twins', ...listHostsOfMachines(twins));
+    return refuseRepair('twins', ...listHostsOfMachines(twins));
   }
   const unreadable = machines.filter(({ node, profile }) => profile.journal && !journals.has(node.host));
-  return unreadable.length > 0 ? refuse('journal', ...listHostsOfMachines(unreadable)) : undefined;
+  return unreadable.length > 0 ? refuseRepair('journal', ...listHostsOfMachines(unreadable)) : undefined;
 }
 
 /** Milliseconds. Stopping all members takes less, and each writes its files once more when it ends. */
@@ -185,7 +187,7 @@ const isForeign = ({ authority }: NodeCertificate) => authority?.hasSigned === f
 
 function findRoles({ path }: NodeCertificate): readonly CertificateRole[] {
   const roles = Object.keys(kubeadmCertificates) as CertificateRole[];
-  return roles.filter(role => path === `${pki}/${kubeadmCertificates[role].pair}.crt`);
+  return roles.filter(role => path === `${pkiFolder}/${kubeadmCertificates[role].pair}.crt`);
 }
 
 function findRenewal({ node, member, profile, adminExpiry }: Machine, now: number): ObservedNode['certificates'] {
@@ -207,15 +209,15 @@ export function findCertificateProblem(machines: readonly Machine[], now: number
   const targets = machines.filter(machine => findRenewal(machine, now));
   const skewed = targets.filter(({ profile }) => Math.abs(profile.probedAt - now) > maxClockError);
   if (skewed.length > 0) {
-    return refuse('clock', ...listHostsOfMachines(skewed));
+    return refuseRepair('clock', ...listHostsOfMachines(skewed));
   }
   const all = machines.filter(({ member }) => member).flatMap(({ profile }) => profile.certificates);
   const authorities = all.filter(({ role }) => role === 'ca');
   // If the CA is what has changed, new certificates would lock the node out.
   const isAuthorityRight =
     new Set(authorities.map(({ certificate }) => certificate.fingerprint256)).size === 1 &&
-    authorities.every(each => each.path === `${pki}/etcd/ca.crt` && !isExpired(each, now)) &&
+    authorities.every(each => each.path === `${pkiFolder}/etcd/ca.crt` && !isExpired(each, now)) &&
     all.some(({ authority }) => authority?.hasSigned) &&
     all.filter(isForeign).every(each => findRoles(each).length > 0);
-  return isAuthorityRight ? undefined : refuse('authority', ...listHostsOfMachines(targets));
+  return isAuthorityRight ? undefined : refuseRepair('authority', ...listHostsOfMachines(targets));
 }

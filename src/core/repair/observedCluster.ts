@@ -4,7 +4,7 @@
  */
 import type { HashFacts } from '../health/healthFacts';
 import type { MemberState } from '../health/memberState';
-import { stoppedManifests } from '../nodes/kubeadmLayout';
+import { stoppedManifestsFolder } from '../nodes/kubeadmLayout';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
 import type { CertificateRole } from '../nodes/nodeStep';
 import { hostOf } from '../nodes/urlParts';
@@ -119,7 +119,7 @@ export function isPlainValue(text: string): boolean {
  * Returns the members that some words of the user name. The name of a member comes first, because it can be the host of
  * a different one.
  */
-export function findNamed({ members }: ObservedCluster, words: readonly string[]): readonly ObservedMember[] {
+export function findNamedMembers({ members }: ObservedCluster, words: readonly string[]): readonly ObservedMember[] {
   const find = (word: string) => {
     const exact = members.filter(({ id, name }) => word === id || word === name);
     return exact.length > 0 ? exact : members.filter(each => word === each.node?.setup.host || isNameOf(word, each));
@@ -128,4 +128,4 @@ export function findNamed({ members }: ObservedCluster, words: readonly string[]
   return members.filter(member => named.includes(member));
 }
 
-export const stoppedApiServer = `${stoppedManifests}/kube-apiserver.yaml`;
+export const stoppedApiServer = `${stoppedManifestsFolder}/kube-apiserver.yaml`;

@@ -12,7 +12,7 @@ import type { ObservedCluster, ObservedMember } from './observedCluster';
 import { hasState, isNameOf, isOnNode, isSamePeer, labelPeer, listHosts, listSetups } from './observedCluster';
 import type { KeptState, RepairPlan } from './repairPlan';
 import type { RepairRefusal } from './repairRefusal';
-import { refuse } from './repairRefusal';
+import { refuseRepair } from './repairRefusal';
 
 /** A snapshot on the user's machine that was written for a repair, with a raised revision. */
 export interface PreparedData extends Pick<Restore, 'file' | 'needs' | 'minRevision'> {
@@ -202,14 +202,14 @@ export function addUnseenMembers(
   }
   const unaccounted = unseen.filter(member => !goneWords.some(word => isNameOf(word, member)));
   if (unaccounted.length > 0) {
-    return refuse('unaccounted', ...unaccounted.map(labelPeer));
+    return refuseRepair('unaccounted', ...unaccounted.map(labelPeer));
   }
   // Without an answer, only the data shows whether a node is of this cluster.
   const isStored = (member: ObservedMember) =>
     stored.some(peer => isSamePeer(peer, member) || peer.name === member.name);
   const strangers = action.targets.filter(member => hasSurvivingFiles(member) && !isStored(member));
   if (action.kind === 'survivors' && stored.length > 0 && strangers.length > 0) {
-    return refuse('stranger', ...strangers.map(labelPeer));
+    return refuseRepair('stranger', ...strangers.map(labelPeer));
   }
   return { ...action, gone: [...action.gone, ...unseen] };
 }
@@ -224,7 +224,7 @@ export function planNewCluster(
   const { kind, targets, gone } = action;
   const small = targets.filter(({ node }) => node && data.needs.bytes >= node.quotaBytes);
   if (small.length > 0) {
-    return refuse('aboveQuota', ...listHosts(small));
+    return refuseRepair('aboveQuota', ...listHosts(small));
   }
   const plan = beginPlan(cluster, action, run);
   const nodes = listSetups(targets) as [NodeSetup, ...NodeSetup[]];

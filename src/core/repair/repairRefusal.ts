@@ -55,6 +55,6 @@ export interface RepairRefusal {
   readonly requiredBytes?: number;
 }
 
-export function refuse(reason: RepairRefusal['reason'], ...names: readonly string[]): RepairRefusal {
+export function refuseRepair(reason: RepairRefusal['reason'], ...names: readonly string[]): RepairRefusal {
   return { reason, names };
 }

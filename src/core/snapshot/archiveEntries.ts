@@ -12,7 +12,7 @@ import { formatOf } from './fileFormat';
 import type { ArchiveEntry, ArchiveProgress } from './internal/archive/archiveEntry';
 import { notUnpacked } from './internal/archive/notUnpacked';
 import { tarEntries } from './internal/archive/tarEntries';
-import { decompress, limited, readFormat } from './unpacking';
+import { decompress, limitUnpackedSize, readFormat } from './unpacking';
 
 /**
  * Yields the entries of a zip file, or of a tar archive that can be compressed.
@@ -45,7 +45,7 @@ async function* packedTar(
 ): AsyncGenerator<ArchiveEntry, void> {
   const packed = handle.createReadStream({ autoClose: false });
   try {
-    for await (const entry of tarEntries(limited(decompress(packed, format)))) {
+    for await (const entry of tarEntries(limitUnpackedSize(decompress(packed, format)))) {
       progress.read = packed.bytesRead;
       yield entry;
     }
@@ -76,7 +76,7 @@ async function* zipEntries(file: number, progress: ArchiveProgress): AsyncGenera
       throw notUnpacked(entry.isEncrypted() ? 'encrypted' : 'unknownMethod');
     }
     const name = entry.fileNameRaw.toString('utf8');
-    const content = limited(readContent(archive, entry), unpacked);
+    const content = limitUnpackedSize(readContent(archive, entry), unpacked);
     yield {
       name,
       isFile: !name.endsWith('/'),
@@ -111,7 +111,7 @@ const maxFiles = 100;
  */
 export function readSmallFiles(archive: Uint8Array, wanted: RegExp): Promise<ReadonlyMap<string, Buffer>> {
   const unpacked = decompress(Readable.from([archive]), formatOf(archive));
-  return readSmallEntries(tarEntries(limited(unpacked, { bytes: 0 }, maxArchiveBytes)), wanted);
+  return readSmallEntries(tarEntries(limitUnpackedSize(unpacked, { bytes: 0 }, maxArchiveBytes)), wanted);
 }
 
 /** Like {@link readSmallFiles}, for an archive that is being read. */

@@ -56,7 +56,7 @@ export interface UsedParts {
 export type Moment = { readonly revision: bigint } | { readonly time: number };
 
 /** Returns undefined for a file with a different name. */
-export function parsePart(path: string): BackupPart | undefined {
+export function parseBackupPart(path: string): BackupPart | undefined {
   const [, kind, first = '', last = '', seconds] = partName.exec(basename(path)) ?? [];
   if (kind === undefined) {
     return undefined;
@@ -70,7 +70,7 @@ export function parsePart(path: string): BackupPart | undefined {
  */
 export function listParts(paths: readonly string[]): readonly BackupPart[] {
   return paths
-    .flatMap(path => parsePart(path) ?? [])
+    .flatMap(path => parseBackupPart(path) ?? [])
     .sort((a, b) => Number(a.last - b.last) || Number(a.isFull) - Number(b.isFull) || a.savedAt - b.savedAt);
 }
 
@@ -78,13 +78,13 @@ export function listParts(paths: readonly string[]): readonly BackupPart[] {
  * Returns the store in a folder, or that of an incremental backup; undefined for anything else, also for a full backup,
  * which stands alone. It throws no file errors: opening the path reports them.
  */
-export async function findStore(path: string): Promise<BackupStore | undefined> {
+export async function findBackupStore(path: string): Promise<BackupStore | undefined> {
   const inFolder = await readParts(path);
   if (inFolder) {
     const end = inFolder.at(-1);
     return end && (inFolder.length > 1 || !end.isFull) ? { parts: inFolder, end } : undefined;
   }
-  const named = parsePart(path);
+  const named = parseBackupPart(path);
   if (named && !named.isFull) {
     const parts = (await readParts(dirname(path))) ?? [];
     const end = parts.find(part => basename(part.path) === basename(path));
@@ -138,7 +138,7 @@ export function endStoreAt(store: BackupStore, moment: Moment): BackupStore {
 }
 
 /** Returns the last part of each backup: the one before each full backup, and the last of all. */
-export function listEnds(parts: readonly BackupPart[]): readonly BackupPart[] {
+export function listLastBackupParts(parts: readonly BackupPart[]): readonly BackupPart[] {
   return parts.filter((_, index) => parts[index + 1]?.isFull ?? true);
 }
 

@@ -6,7 +6,7 @@
 import { dirname } from 'node:path';
 import { constants, unzipSync } from 'node:zlib';
 import { groupBy } from '../base/collections';
-import { chooseParts, listEnds, listParts, parsePart } from './backupParts';
+import { chooseParts, listLastBackupParts, listParts, parseBackupPart } from './backupParts';
 import type { FileFormat } from './fileFormat';
 import { formatOf } from './fileFormat';
 import { digestBytes } from './snapshotDigest';
@@ -60,7 +60,7 @@ const companionName = /(?:^|\/)static_kuberesources_[^/]*$/;
 
 /** Returns true for an incremental backup in a folder. Its name says enough, so a listing need not read it. */
 export function isListedIncrement({ location, isNamed }: Pick<StoredFile, 'location' | 'isNamed'>): boolean {
-  return !isNamed && parsePart(location)?.isFull === false;
+  return !isNamed && parseBackupPart(location)?.isFull === false;
 }
 
 /** Returns a row for each backup and for each other file, the newest first. */
@@ -71,14 +71,14 @@ export function listBackupRows(all: readonly StoredFile[]): readonly BackupRow[]
     const { location, name, bytes, isNamed } = file;
     const state = judgeFile(file);
     const isExpected =
-      isNamed || parsePart(name) !== undefined || backupEnding.test(name) || series.has(nameStem(file));
+      isNamed || parseBackupPart(name) !== undefined || backupEnding.test(name) || series.has(nameStem(file));
     const isOther = state === 'unfinished' || state === 'incremental' || companionName.test(name);
     const canBe = state === 'unread' || state === 'encrypted';
     return {
       location,
       name,
       bytes,
-      time: findTime(file),
+      time: estimateBackupTime(file),
       state,
       isBackup: !isOther && (isExpected || (canBe && 'perhaps')),
     };
@@ -92,7 +92,7 @@ function addIncrements(rows: readonly BackupRow[], files: readonly StoredFile[])
   const listed = new Map(files.filter(({ isNamed }) => !isNamed).map(file => [file.location, file]));
   for (const locations of groupBy([...listed.keys()], location => dirname(location)).values()) {
     const parts = listParts(locations);
-    for (const end of listEnds(parts).filter(({ isFull }) => !isFull)) {
+    for (const end of listLastBackupParts(parts).filter(({ isFull }) => !isFull)) {
       const [first = end, ...rest] = chooseParts({ parts, end });
       const { name = '', bytes = 0 } = listed.get(first.path) ?? {};
       const row = byLocation.get(first.path) ?? { name, bytes, state: 'incremental', isBackup: false };
@@ -202,10 +202,10 @@ const zoneTolerance = 13 * hour;
 const dayTolerance = 37 * hour;
 
 /**
- * Returns when a backup was probably saved, in milliseconds since 1970. A copy has the date of the copying, so a time in
- * the name counts if it is earlier.
+ * Returns when a backup was probably saved, in milliseconds since 1970. A copy has the date of the copying, so a time
+ * in the name counts if it is earlier.
  */
-export function findTime({ name, modifiedAt }: Pick<StoredFile, 'name' | 'modifiedAt'>): number | undefined {
+export function estimateBackupTime({ name, modifiedAt }: Pick<StoredFile, 'name' | 'modifiedAt'>): number | undefined {
   const { time, tolerance } = readTimeInName(name);
   return modifiedAt !== undefined && time + tolerance < modifiedAt ? time : modifiedAt;
 }

@@ -102,7 +102,7 @@ function isLzwBackup(bytes: Uint8Array): boolean {
 }
 
 /** Returns the first bytes of a stream, enough for {@link formatOf}, and the stream from its beginning. */
-export async function withStart(
+export async function peekStreamStart(
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<{ readonly start: Uint8Array; readonly content: AsyncIterable<Uint8Array> }> {
   const rest = chunks[Symbol.asyncIterator]();

@@ -170,7 +170,7 @@ export async function snapshotStatus(path: string, options: JobOptions = {}): Pr
 /**
  * Returns the status, the result of the digest check and all other facts in a file, as far as they are readable.
  * @throws EtcdscopeError the same as {@link openSnapshot}, except for `snapshot.noKeyBucket`, and as
- * {@link readBesideEtcd}.
+ * {@link readWhileEtcdWrites}.
  */
 export async function describeSnapshot(path: string, options: JobOptions = {}): Promise<SnapshotDescription> {
   return await withFile(path, ({ handle, size }) => describeFile(handle.fd, size, options));
@@ -188,7 +188,7 @@ async function withFile<T extends { readonly damage: DamageReport }>(
       await file.handle.close();
     }
   };
-  return await namingPath(path, () => readBesideEtcd(path, read, ({ damage }) => damage.unreadablePages > 0));
+  return await namingPath(path, () => readWhileEtcdWrites(path, read, ({ damage }) => damage.unreadablePages > 0));
 }
 
 /**
@@ -196,7 +196,7 @@ async function withFile<T extends { readonly damage: DamageReport }>(
  * has not changed during the read.
  * @throws EtcdscopeError `snapshot.changed` (fact `change` is `duringCheck`) if it has changed during every attempt.
  */
-export async function readBesideEtcd<T>(
+export async function readWhileEtcdWrites<T>(
   database: string,
   read: () => Promise<T>,
   hasFault: (result: T) => boolean,

@@ -52,14 +52,14 @@ export interface SnapshotFacts {
 }
 
 /** Returns the minor release that has last written a database, such as `3.5`. An older one refuses it. */
-export function findRelease({
+export function findDatabaseRelease({
   storageVersion,
   clusterVersion,
 }: Pick<SnapshotFacts, 'storageVersion' | 'clusterVersion'>): string | undefined {
   return /^\d{1,3}\.\d{1,3}/.exec(storageVersion ?? clusterVersion ?? '')?.[0];
 }
 
-/** Compares two results of {@link findRelease}. */
+/** Compares two results of {@link findDatabaseRelease}. */
 export function isOlderRelease(release: string, other: string): boolean {
   return release.localeCompare(other, 'en', { numeric: true }) < 0;
 }

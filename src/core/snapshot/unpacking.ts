@@ -183,12 +183,12 @@ async function firstUnpacked(handle: FileHandle, format: FileFormat | undefined)
   }
 }
 
-export function tooLarge(limit: number): EtcdscopeError {
+export function tooLargeToUnpackError(limit: number): EtcdscopeError {
   return notUnpacked('tooLarge', { limit });
 }
 
 /** Counts what is unpacked: a small file can claim to contain any number of bytes, in a single entry or in none. */
-export async function* limited(
+export async function* limitUnpackedSize(
   chunks: AsyncIterable<Uint8Array>,
   count = { bytes: 0 },
   maxBytes = maxUnpackedBytes,
@@ -196,7 +196,7 @@ export async function* limited(
   for await (const chunk of chunks) {
     count.bytes += chunk.length;
     if (count.bytes > maxBytes) {
-      throw tooLarge(maxBytes);
+      throw tooLargeToUnpackError(maxBytes);
     }
     yield chunk;
   }

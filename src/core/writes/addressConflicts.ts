@@ -10,8 +10,8 @@ import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { Address } from '../kubernetes/serviceAddresses';
 import { addressesOfService, maxAddresses } from '../kubernetes/serviceAddresses';
 import type { ObjectSource } from './objectLinks';
-import { factsIn, nameIn } from './objectLinks';
-import type { Returning } from './returningObject';
+import { nameIn, readObjectFacts } from './objectLinks';
+import type { ReturningObject } from './returningObject';
 
 export interface AddressConflict {
   /** The Service or Ingress that returns. */
@@ -56,9 +56,9 @@ function hostsOf(object: JsonObject): readonly Address[] {
  * @returns also whether all objects could be compared.
  * @throws {EtcdscopeError} whatever the reader throws.
  */
-export async function findConflicts(
+export async function findAddressConflicts(
   target: ObjectSource,
-  addressed: readonly Returning<readonly Address[]>[],
+  addressed: readonly ReturningObject<readonly Address[]>[],
   returning: ReadonlySet<string>,
   { signal }: CallOptions,
 ): Promise<{ readonly conflicts: readonly AddressConflict[]; readonly isComplete: boolean }> {
@@ -79,7 +79,7 @@ export async function findConflicts(
       if (!place || returning.has(keyText(keyValue.key))) {
         continue;
       }
-      const addresses = await factsIn(target, keyValue, addressesOf);
+      const addresses = await readObjectFacts(target, keyValue, addressesOf);
       isComplete &&= addresses !== undefined;
       for (const identity of addresses?.map(address => identityOf(place, address)) ?? []) {
         const found = wanted.get(identity);
@@ -96,7 +96,7 @@ export async function findConflicts(
   return { conflicts, isComplete };
 }
 
-function directoryOf({ place: { prefix, described } }: Returning<unknown>): string {
+function directoryOf({ place: { prefix, described } }: ReturningObject<unknown>): string {
   return `${prefix}/${directories.get(described.resource)}/`;
 }
 

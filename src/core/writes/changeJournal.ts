@@ -60,7 +60,7 @@ const maxWaiting = 100;
  * Carries out a change. If the process is killed in the middle, {@link interruptedChanges} returns it.
  * @param folder Defaults to one that all processes of the user share.
  */
-export async function journaled<T>(
+export async function runWithJournal<T>(
   store: Pick<EtcdReader, 'history'>,
   change: JournaledChange,
   job: () => Promise<T>,

@@ -8,7 +8,7 @@ import { batchesOf } from '../base/collections';
 import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { keysTogether, maxKeyBytesTogether } from '../keyspace/keyspaceReader';
+import { maxKeyBytesTogether, multiRangeLimits } from '../keyspace/keyspaceReader';
 
 /** What a key is to become. */
 export interface DesiredKey {
@@ -48,7 +48,7 @@ export interface ChangePlan {
 }
 
 /** The keys that are read in one transaction. Together their values can have 24 MiB. */
-export const readTogether: BatchLimits<DesiredKey> = {
+export const keysPerTransaction: BatchLimits<DesiredKey> = {
   maxItems: 16,
   maxSize: maxKeyBytesTogether,
   sizeOf: ({ key }) => key.length,
@@ -64,7 +64,7 @@ export async function* withCurrentStates<T extends Pick<KeyValue, 'key'>>(
   items: readonly T[],
   { signal, keysOnly = false }: CallOptions & { readonly keysOnly?: boolean },
 ): AsyncGenerator<readonly [T, KeyValue | undefined]> {
-  for (const part of batchesOf<T>(items, keysOnly ? keysTogether : readTogether)) {
+  for (const part of batchesOf<T>(items, keysOnly ? multiRangeLimits : keysPerTransaction)) {
     throwIfAborted(signal);
     const requests = part.map(({ key }) => ({ key, keysOnly }));
     const results = await reader.ranges(requests, { signal });

@@ -9,7 +9,7 @@ import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/
 import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
-import { type KeyspaceReader, keysTogether } from '../keyspace/keyspaceReader';
+import { type KeyspaceReader, multiRangeLimits } from '../keyspace/keyspaceReader';
 import { keyText } from '../keyspace/keyText';
 import { readPastKeys } from '../keyspace/readKey';
 import { decodeValue } from '../kubernetes/decodeValue';
@@ -17,7 +17,7 @@ import { isBeingDeleted, isJsonObject } from '../kubernetes/json';
 import { describeStoredKey, internalRecords } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { AppliedChange } from './applyChanges';
-import { readTogether } from './changePlan';
+import { keysPerTransaction } from './changePlan';
 import { type CheckOptions, type ExplainedLoss, lossCauses } from './internal/restoration/lossCauses';
 import type { ValueCodec } from './valueCodec';
 
@@ -69,7 +69,7 @@ const shortLived: ReadonlySet<string> = new Set([
 const maxExplained = 500;
 
 /** Returns true for an object that must stay as it was written. Keys with a lease may expire. */
-export function mustStay({ key, value, lease }: AppliedChange['change'], etcdPrefixes: EtcdPrefixes): boolean {
+export function mustStayAsWritten({ key, value, lease }: AppliedChange['change'], etcdPrefixes: EtcdPrefixes): boolean {
   const resource = describeStoredKey(key, etcdPrefixes)?.resource;
   return value !== undefined && lease === 0n && resource !== undefined && !shortLived.has(resource);
 }
@@ -82,7 +82,7 @@ export async function restoredKeys(
 ): Promise<readonly RestoredKey[]> {
   const restored: RestoredKey[] = [];
   for (const { change, outcome, revision, firstRevision = revision } of applied.filter(each =>
-    mustStay(each.change, etcdPrefixes),
+    mustStayAsWritten(each.change, etcdPrefixes),
   )) {
     const { key, value = emptyBytes, before } = change;
     const isClaim = describeStoredKey(key, etcdPrefixes)?.resource === 'persistentvolumeclaims';
@@ -125,7 +125,7 @@ export async function checkRestored(
   const kept: Uint8Array[] = [];
   const lost: ChangedKey[] = [];
   try {
-    for (const part of batchesOf(restored, keysTogether)) {
+    for (const part of batchesOf(restored, multiRangeLimits)) {
       throwIfAborted(options.signal);
       const { unchanged, changed } = await readAgain(store, part, options);
       const judged = await withProblems(store, changed, options);
@@ -164,7 +164,7 @@ async function withProblems(
   const existing = changed
     .filter(({ current }) => current)
     .map(each => ({ each, key: each.restored.key, revision: each.at }));
-  for (const part of batchesOf(existing, readTogether)) {
+  for (const part of batchesOf(existing, keysPerTransaction)) {
     const states = await readPastKeys(store, part, { signal });
     for (const [index, { each }] of part.entries()) {
       const state = states[index];
@@ -265,7 +265,7 @@ async function lastRevisions(
     const { key, revision = 0n } = changed.restored;
     return { changed, key, from: revision, to: changed.current?.createRevision ?? changed.at };
   });
-  for (const part of batchesOf(spans, keysTogether)) {
+  for (const part of batchesOf(spans, multiRangeLimits)) {
     for (let open = part; open.length > 0; ) {
       open = open.filter(({ from, to }) => to - from > 1n);
       const middles = open.map(({ key, from, to }) => ({ key, revision: (from + to) / 2n }));

@@ -7,12 +7,12 @@
 import { hasCode } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
-import { readKey, readPast } from '../keyspace/readKey';
+import { readKey, readKeyAtRevision } from '../keyspace/readKey';
 import type { DecodedValue } from '../kubernetes/decodedValue';
 import { decodeValue } from '../kubernetes/decodeValue';
 import type { JsonObject } from '../kubernetes/json';
 import { equalJson, isBeingDeleted, textAt, withValueAt } from '../kubernetes/json';
-import { without } from '../kubernetes/objectCopies';
+import { withoutFields } from '../kubernetes/objectCopies';
 import { wholeObject } from '../kubernetes/shownValue';
 import type { Rebase } from './changePlan';
 import type { ValueCodec } from './valueCodec';
@@ -34,7 +34,8 @@ export function findLifecycleChange(before: JsonObject, after: JsonObject): Life
 
 /** Returns true if two states have the same uid, and differ at most in `status` and in the record of who wrote it. */
 export function isSameExceptStatus(before: JsonObject, after: JsonObject): boolean {
-  const rest = (object: JsonObject) => withValueAt(without(object, 'status'), ['metadata', 'managedFields'], undefined);
+  const rest = (object: JsonObject) =>
+    withValueAt(withoutFields(object, 'status'), ['metadata', 'managedFields'], undefined);
   return textAt(before, 'metadata', 'uid') !== undefined && equalJson(rest(before), rest(after));
 }
 
@@ -70,7 +71,7 @@ export async function isAsShown({ reader, codec, revision }: ShownKeyspace, curr
   if (current.modRevision <= revision) {
     return true;
   }
-  const shown = current.createRevision <= revision && (await readPast(reader, current.key, { revision }));
+  const shown = current.createRevision <= revision && (await readKeyAtRevision(reader, current.key, { revision }));
   return typeof shown === 'object' && isStatusUpdate(codec, shown, current);
 }
 

@@ -8,7 +8,7 @@ import { maxRangesTogether } from '../keyspace/keyspaceReader';
 import type { ReadAtOptions } from '../keyspace/readKey';
 import type { WalkValuesOptions } from '../keyspace/walkValues';
 import { walkValues } from '../keyspace/walkValues';
-import { readTogether } from './changePlan';
+import { keysPerTransaction } from './changePlan';
 
 /** Yields the keys with a prefix. */
 export async function* pagesBelow(
@@ -31,9 +31,9 @@ export async function* readPages(
   keys: readonly Pick<KeyValue, 'key'>[],
   { signal, revision }: ReadAtOptions,
 ): AsyncGenerator<readonly KeyValue[]> {
-  let { maxItems } = readTogether;
+  let { maxItems } = keysPerTransaction;
   for (let from = 0; from < keys.length; ) {
-    const [part = []] = batchesOf(keys.slice(from, from + maxItems), { ...readTogether, maxItems });
+    const [part = []] = batchesOf(keys.slice(from, from + maxItems), { ...keysPerTransaction, maxItems });
     const requests = part.map(({ key }) => ({ key, ...(revision !== undefined && { revision }) }));
     try {
       const page = (await reader.ranges(requests, { signal })).flatMap(({ keyValues }) => keyValues);
@@ -42,14 +42,14 @@ export async function* readPages(
       const size = page.reduce((sum, { value }) => sum + value.length, 1);
       maxItems = Math.min(
         maxRangesTogether,
-        Math.max(readTogether.maxItems, Math.floor((pageBytes * page.length) / size)),
+        Math.max(keysPerTransaction.maxItems, Math.floor((pageBytes * page.length) / size)),
       );
     } catch (error) {
       // The next values can be much larger.
-      if (!hasCode(error, 'message.tooLarge') || maxItems === readTogether.maxItems) {
+      if (!hasCode(error, 'message.tooLarge') || maxItems === keysPerTransaction.maxItems) {
         throw error;
       }
-      maxItems = readTogether.maxItems;
+      maxItems = keysPerTransaction.maxItems;
     }
   }
 }

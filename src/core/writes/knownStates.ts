@@ -11,7 +11,7 @@ import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdReader } from '../etcd/etcdReader';
 import type { KeySample } from '../keyspace/countKeys';
-import { readTogether } from './changePlan';
+import { keysPerTransaction } from './changePlan';
 
 /** What a key was at a revision. */
 export interface KnownState extends Pick<KeyValue, 'key' | 'modRevision'> {
@@ -42,7 +42,7 @@ export async function checkHistory(
   const newestFirst = states.toSorted((one, other) => (one.revision > other.revision ? -1 : 1));
   try {
     for (const [revision, same] of groupBy(newestFirst, state => state.revision)) {
-      for (const part of batchesOf(same, readTogether)) {
+      for (const part of batchesOf(same, keysPerTransaction)) {
         const results = await store.ranges(
           part.map(({ key }) => ({ key, revision })),
           options,

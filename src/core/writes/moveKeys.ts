@@ -76,7 +76,7 @@ export async function moveKeys(
   const plan = async (keyValue: KeyValue): Promise<PlannedChange | LeftReason> => {
     const { key, lease } = keyValue;
     const newKey = concatBytes(to, key.subarray(from.length));
-    const obstacle = obstacleTo(keyValue, newKey, store.etcdPrefixes);
+    const obstacle = findRenameObstacle(keyValue, newKey, store.etcdPrefixes);
     if (obstacle) {
       return obstacle;
     }
@@ -162,7 +162,7 @@ async function movePages(
 export type NameObstacle = 'encrypted' | 'kubernetes' | 'unnamed';
 
 /** Returns why a key must not get a new name; undefined if it can. */
-export function obstacleTo(
+export function findRenameObstacle(
   { key, value }: KeyValue,
   newKey: Uint8Array,
   etcdPrefixes: EtcdPrefixes,

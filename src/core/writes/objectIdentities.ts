@@ -14,7 +14,7 @@ import { renderJson } from '../kubernetes/renderValue';
 import { encodeEditInThread, encodeNewInThread } from '../kubernetes/textThread';
 import type { PlannedChange } from './changePlan';
 import { replaceUids } from './internal/restoration/replaceUids';
-import { linksOf } from './objectLinks';
+import { readObjectLinks } from './objectLinks';
 import type { ValueCodec } from './valueCodec';
 import { changedValue } from './valueCodec';
 
@@ -65,8 +65,8 @@ async function currentUids(
   for (const { key, before, value } of changes) {
     await yieldIfDue();
     if (before && !before.isValueMissing && value && describeStoredKey(key, etcdPrefixes)) {
-      const given = linksOf(await codec.plaintextOf(key, value)).uid;
-      const current = linksOf(await codec.plaintextOf(key, before.value)).uid;
+      const given = readObjectLinks(await codec.plaintextOf(key, value)).uid;
+      const current = readObjectLinks(await codec.plaintextOf(key, before.value)).uid;
       if (given !== undefined && current !== undefined && given !== current) {
         uids.set(given, current);
       }

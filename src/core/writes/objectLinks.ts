@@ -16,7 +16,7 @@ import { decodeValue, decodeValueMetadata } from '../kubernetes/decodeValue';
 import type { JsonObject, JsonValue } from '../kubernetes/json';
 import { isJsonObject, objectAt, textAt } from '../kubernetes/json';
 import type { StoredPlace } from '../kubernetes/registryObjects';
-import { readTogether, withCurrentStates } from './changePlan';
+import { keysPerTransaction, withCurrentStates } from './changePlan';
 import type { ValueCodec } from './valueCodec';
 
 /** An entry of `metadata.ownerReferences`. */
@@ -64,7 +64,7 @@ const managerLabels = ['endpoints.kubernetes.io/managed-by', 'endpointslice.kube
 const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 
 /** Reads the links of an object from its stored value. */
-export function linksOf(value: Uint8Array): ObjectLinks {
+export function readObjectLinks(value: Uint8Array): ObjectLinks {
   if (isEncryptedAtRest(value) || isCompressedObject(value)) {
     return { owners: [], isManaged: false, isUnreadable: true };
   }
@@ -115,7 +115,7 @@ export interface ObjectSource {
 const maxName = 1024;
 
 /** Returns what an object says; undefined if it is encrypted, compressed or corrupted. */
-export async function factsIn<Facts>(
+export async function readObjectFacts<Facts>(
   { codec }: ObjectSource,
   { key, value }: Pick<KeyValue, 'key' | 'value'>,
   factsOf: (object: JsonObject) => Facts,
@@ -139,15 +139,15 @@ export async function formerFacts<T extends PastKey & { readonly state?: KeyValu
   const found: (T & { readonly facts: Facts | undefined })[] = [];
   for (const each of keys) {
     if (each.state) {
-      found.push({ ...each, facts: await factsIn(source, each.state, factsOf) });
+      found.push({ ...each, facts: await readObjectFacts(source, each.state, factsOf) });
     }
   }
   const others = keys.filter(({ state }) => !state);
-  for (const part of batchesOf(others, readTogether)) {
+  for (const part of batchesOf(others, keysPerTransaction)) {
     throwIfAborted(options.signal);
     for (const [index, state] of (await readPastKeys(source.reader, part, options)).entries()) {
       if (state && state !== 'compacted') {
-        found.push({ ...(part[index] as T), facts: await factsIn(source, state, factsOf) });
+        found.push({ ...(part[index] as T), facts: await readObjectFacts(source, state, factsOf) });
       }
     }
   }
@@ -165,7 +165,7 @@ export async function currentFacts<Facts>(
   const requests = keys.map(key => ({ key }));
   for await (const [, state] of withCurrentStates(target.reader, requests, options)) {
     if (state) {
-      found.set(keyText(state.key), await factsIn(target, state, factsOf));
+      found.set(keyText(state.key), await readObjectFacts(target, state, factsOf));
     }
   }
   return found;

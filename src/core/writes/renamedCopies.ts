@@ -7,7 +7,7 @@ import { mappedKey } from '../keyspace/prefixMapping';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import type { DesiredKey } from './changePlan';
 import type { NameObstacle } from './moveKeys';
-import { obstacleTo } from './moveKeys';
+import { findRenameObstacle } from './moveKeys';
 
 export interface RenamedCopies {
   /** Without leases, which belong to a cluster. */
@@ -27,7 +27,7 @@ export function renamedCopies(
   const left: { readonly [Reason in NameObstacle]: Uint8Array[] } = { encrypted: [], kubernetes: [], unnamed: [] };
   const copies = keyValues.flatMap(keyValue => {
     const key = mappedKey(keyValue.key, mapping) ?? emptyBytes;
-    const obstacle = equalBytes(key, keyValue.key) ? undefined : obstacleTo(keyValue, key, etcdPrefixes);
+    const obstacle = equalBytes(key, keyValue.key) ? undefined : findRenameObstacle(keyValue, key, etcdPrefixes);
     if (obstacle) {
       left[obstacle].push(keyValue.key);
     }

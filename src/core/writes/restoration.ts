@@ -21,7 +21,7 @@ import type { ClaimedVolumes } from './internal/restoration/claimedVolumes';
 import type { ReturningKey, ReturnPlan } from './internal/restoration/planReturn';
 import { planReturn } from './internal/restoration/planReturn';
 import type { ObjectLinks } from './objectLinks';
-import { linksOf } from './objectLinks';
+import { readObjectLinks } from './objectLinks';
 import { readAtOnce, readStates, usableStates } from './usableStates';
 import type { ValueCodec } from './valueCodec';
 import { valueToWrite, withLaterGeneration } from './valueToWrite';
@@ -88,7 +88,7 @@ export async function planRestoration(
     if (state) {
       const { value } = state.keyValue;
       const plaintext = await codec.plaintextOf(former.key, value);
-      const links = { ...linksOf(plaintext), isEncrypted: plaintext !== value };
+      const links = { ...readObjectLinks(plaintext), isEncrypted: plaintext !== value };
       keptBytes += value.length;
       found.push({
         ...planned({ ...former, revision: state.revision }, links),
@@ -119,7 +119,7 @@ interface NextChanges {
 
 /**
  * Carries out a plan. Objects that belong together are written in one transaction if it has room for them.
- * @param plan With the bindings that `findObstacles` returns for it.
+ * @param plan With the bindings that `findRestoreObstacles` returns for it.
  * @returns what was written, also if an error or a cancellation has ended it.
  */
 export async function carryOutRestoration(

@@ -8,7 +8,7 @@ import type { JsonObject } from '../kubernetes/json';
 import { objectAt, objectsAt } from '../kubernetes/json';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { AddressConflict } from './addressConflicts';
-import { addressesOf, findConflicts } from './addressConflicts';
+import { addressesOf, findAddressConflicts } from './addressConflicts';
 import type { ClaimedVolumes } from './internal/restoration/claimedVolumes';
 import { claimFacts, findReclaimed, findVolumes, volumeFacts } from './internal/restoration/claimedVolumes';
 import { replaceUids } from './internal/restoration/replaceUids';
@@ -44,7 +44,7 @@ export interface Obstacles extends ClaimedVolumes {
  * Compares the objects of a plan with the cluster that they return to. Nothing is written.
  * @throws {EtcdscopeError} whatever the readers throw; `cancelled`.
  */
-export async function findObstacles(
+export async function findRestoreObstacles(
   { reader, codec }: ObjectSource,
   target: ObjectSource,
   { parts, uids }: Pick<RestorationPlan, 'parts' | 'uids'>,
@@ -99,7 +99,7 @@ export async function findObstacles(
   return {
     ...claimed,
     required: required.filter(key => existing && !existing.has(keyText(key))),
-    ...(await findConflicts(target, addressed, returning, options)),
+    ...(await findAddressConflicts(target, addressed, returning, options)),
     reclaimed: await findReclaimed(target, claims, volumes, claimed.bindings, options),
     ownersUnknown: ownersUnknown.map(({ key }) => key),
     jobs: jobs.filter(({ facts }) => facts).map(({ key }) => key),

@@ -12,8 +12,8 @@ import { planReturn } from './internal/restoration/planReturn';
 import type { UidReplacements } from './internal/restoration/replaceUids';
 import { replaceUids } from './internal/restoration/replaceUids';
 import type { ObjectLinks, ObjectSource } from './objectLinks';
-import { factsIn, linksOf } from './objectLinks';
-import type { Returning } from './returningObject';
+import { readObjectFacts, readObjectLinks } from './objectLinks';
+import type { ReturningObject } from './returningObject';
 import type { ValueCodec } from './valueCodec';
 import { plainCodec } from './valueCodec';
 import { valueToWrite } from './valueToWrite';
@@ -60,7 +60,7 @@ export async function returningChanges<T extends ReturningItem>(
     const { key, before, value, movedFrom } = item.change;
     // An object that is being deleted is replaced by its former state, and keeps its uid.
     if (
-      (before && !item.isUnfinished && !linksOf(before.value).isTerminating) ||
+      (before && !item.isUnfinished && !readObjectLinks(before.value).isTerminating) ||
       !value ||
       movedFrom ||
       !placeOfStoredKey(key, target.etcdPrefixes)
@@ -68,7 +68,7 @@ export async function returningChanges<T extends ReturningItem>(
       others.push(item);
     } else {
       const plaintext = await codec.plaintextOf(key, value);
-      const links = { ...linksOf(plaintext), isEncrypted: plaintext !== value };
+      const links = { ...readObjectLinks(plaintext), isEncrypted: plaintext !== value };
       returning.push({ key, links, exists: before !== undefined, item });
     }
   }
@@ -105,18 +105,18 @@ async function claimsAmong(
   states: readonly (Pick<KeyValue, 'key' | 'value'> & { readonly exists: boolean })[],
   options: CallOptions,
 ): Promise<ClaimedVolumes> {
-  const claims: Returning<ClaimFacts>[] = [];
-  const volumes: Returning<VolumeFacts>[] = [];
+  const claims: ReturningObject<ClaimFacts>[] = [];
+  const volumes: ReturningObject<VolumeFacts>[] = [];
   for (const state of states) {
     const place = placeOfStoredKey(state.key, target.reader.etcdPrefixes);
     const returning = { key: state.key, exists: state.exists };
     if (place?.described.resource === 'persistentvolumeclaims') {
-      const facts = await factsIn(target, state, claimFacts);
+      const facts = await readObjectFacts(target, state, claimFacts);
       if (facts) {
         claims.push({ ...returning, place, facts });
       }
     } else if (place?.described.resource === 'persistentvolumes') {
-      const facts = await factsIn(target, state, volumeFacts);
+      const facts = await readObjectFacts(target, state, volumeFacts);
       if (facts) {
         volumes.push({ ...returning, place, facts });
       }

@@ -21,7 +21,7 @@ export type VolumeState =
   | 'replaced';
 
 /** An object that returns. */
-export interface Returning<Facts> {
+export interface ReturningObject<Facts> {
   readonly key: Uint8Array;
   readonly place: StoredPlace;
   /** True if the key exists, and is overwritten. */

@@ -10,7 +10,7 @@ import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
 import { replaceUids, uidsIn } from './internal/restoration/replaceUids';
 import type { ObjectSource } from './objectLinks';
-import { linksOf } from './objectLinks';
+import { readObjectLinks } from './objectLinks';
 import { readStates } from './usableStates';
 
 /**
@@ -53,8 +53,8 @@ function expectedUids(
   right: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
 ): ReadonlyMap<string, string> {
-  const former = linksOf(left);
-  const current = linksOf(right);
+  const former = readObjectLinks(left);
+  const current = readObjectLinks(right);
   const expected = new Map<string, string>();
   if (former.uid !== undefined && current.uid !== undefined) {
     expected.set(former.uid, current.uid);

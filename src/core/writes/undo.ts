@@ -22,7 +22,7 @@ import type { KnownState } from './knownStates';
 import { checkHistory } from './knownStates';
 import type { FormerKey } from './restoration';
 import { carryOutRestoration, planRestoration } from './restoration';
-import { findObstacles } from './restoreObstacles';
+import { findRestoreObstacles } from './restoreObstacles';
 import { changeWithUids, returningChanges } from './returningChanges';
 import { settleChanges } from './settleChanges';
 import type { SparedKeys } from './sparedKeys';
@@ -294,7 +294,7 @@ async function* restoreDeleted(
   const source = { reader: store, codec };
   const plan = await planRestoration(source, store, objects, options);
   states.addUids(plan.uids);
-  const obstacles = await findObstacles(source, source, plan, options);
+  const obstacles = await findRestoreObstacles(source, source, plan, options);
   const { bindings } = obstacles;
   const { applied, compacted, reason } = await carryOutRestoration(source, store, { ...plan, bindings }, options);
   const decided = applied.filter(({ outcome }) => outcome !== 'notReached').length + compacted.length;

@@ -7,11 +7,11 @@ import { yieldIfDue } from '../base/eventLoop';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { PastKey } from '../keyspace/readKey';
-import { readPast, readPastKeys } from '../keyspace/readKey';
+import { readKeyAtRevision, readPastKeys } from '../keyspace/readKey';
 import { decodeValue } from '../kubernetes/decodeValue';
 import { isBeingDeleted } from '../kubernetes/json';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
-import { readTogether } from './changePlan';
+import { keysPerTransaction } from './changePlan';
 
 /** The maximum number of writes to go back. After a request for deletion, each finalizer costs a write or two. */
 const maxWrites = 50;
@@ -39,7 +39,7 @@ export async function beforeDeletion(
     const earlier =
       writes === maxWrites || readAt === 0n
         ? undefined
-        : await readPast(reader, state.key, { ...options, revision: readAt });
+        : await readKeyAtRevision(reader, state.key, { ...options, revision: readAt });
     if (earlier === undefined || earlier === 'compacted') {
       return undefined;
     }
@@ -49,7 +49,10 @@ export async function beforeDeletion(
 }
 
 /** The keys whose values are read at the same time, in several requests. */
-export const readAtOnce: BatchLimits<Pick<KeyValue, 'key'>> = { ...readTogether, maxItems: 4 * readTogether.maxItems };
+export const readAtOnce: BatchLimits<Pick<KeyValue, 'key'>> = {
+  ...keysPerTransaction,
+  maxItems: 4 * keysPerTransaction.maxItems,
+};
 
 export interface UsableState<T> {
   readonly former: T;
@@ -87,7 +90,7 @@ export async function* usableStates<T extends PastKey>(
         const { key, revision } = wanted[index] as PastKey;
         const isLate = (found === undefined || found === 'compacted') && revision < former.revision;
         const readAt = isLate ? former.revision : revision;
-        const last = isLate ? await readPast(reader, key, { ...options, revision: readAt }) : found;
+        const last = isLate ? await readKeyAtRevision(reader, key, { ...options, revision: readAt }) : found;
         const state = last && last !== 'compacted' ? await beforeDeletion(reader, last, readAt, options) : undefined;
         if (state && isNamespace(former)) {
           const { prefix, described } = places.get(former) ?? {};
@@ -105,5 +108,7 @@ export async function readStates(
   keys: readonly PastKey[],
   options: CallOptions,
 ): Promise<readonly (KeyValue | undefined | 'compacted')[]> {
-  return (await Promise.all(batchesOf(keys, readTogether).map(part => readPastKeys(reader, part, options)))).flat();
+  return (
+    await Promise.all(batchesOf(keys, keysPerTransaction).map(part => readPastKeys(reader, part, options)))
+  ).flat();
 }

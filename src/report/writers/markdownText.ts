@@ -4,7 +4,7 @@
  * (backslash escapes, code spans, fenced code), GitHub Flavored Markdown (tables, and bare addresses that become
  * links).
  */
-import { visible } from '../../core/base/visibleText';
+import { visibleText } from '../../core/base/visibleText';
 import { shortened } from '../messageText';
 
 /**
@@ -21,7 +21,7 @@ const address = /@|\/\/|\.\p{L}|#\d/u;
 export function markdownText(text: string): string {
   let isFirst = true;
   // Four spaces at the beginning of a line would make it code.
-  const parts = visible(text)
+  const parts = visibleText(text)
     .replace(/^ +/, ' ')
     .split(/(\s+)/)
     .map(part => {
@@ -61,7 +61,7 @@ function escaped(text: string, isFirst = false): string {
  * read to its end.
  */
 export function markdownCode(text: string): string {
-  const shown = visible(shortened(text));
+  const shown = visibleText(shortened(text));
   if (shown.trim() === '') {
     return '` `';
   }
@@ -75,7 +75,7 @@ export function markdownCode(text: string): string {
  * as well.
  */
 export function markdownCodeBlock(lines: readonly string[]): string {
-  const content = lines.flatMap(line => line.split('\n').map(visible)).join('\n');
+  const content = lines.flatMap(line => line.split('\n').map(visibleText)).join('\n');
   const fence = '`'.repeat(Math.max(3, longestRun(content) + 1));
   return `${fence}sh\n${content}\n${fence}`;
 }

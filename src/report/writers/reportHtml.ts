@@ -1,5 +1,5 @@
 import { presentItems } from '../../core/base/collections';
-import { visible } from '../../core/base/visibleText';
+import { visibleText } from '../../core/base/visibleText';
 import type { Button } from '../buttons';
 import { escapedHtml } from '../messageText';
 import type { AnyReport, Prose, ReportFinding, ReportSection, ReportTable } from '../reportView';
@@ -131,5 +131,5 @@ function proseHtml(prose: Prose): string {
 }
 
 function textHtml(text: string): string {
-  return escapedHtml(visible(text)).replaceAll("'", '&#39;');
+  return escapedHtml(visibleText(text)).replaceAll("'", '&#39;');
 }

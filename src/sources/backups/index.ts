@@ -10,7 +10,7 @@ import { examineBackup } from '../../capabilities/backups/check/examineBackup';
 import { judgeFailure } from '../../capabilities/backups/check/judgeFailure';
 import { readOwnPki } from '../../capabilities/backups/check/savedPki';
 import { snapshotSource } from '../../capabilities/source';
-import { pipeName } from '../../core/base/remotePath';
+import { stdinPath } from '../../core/base/remotePath';
 import { readFormat } from '../../core/snapshot/unpacking';
 import { closeFile, openSnapshotFile, withPath } from '../files/openFile';
 import { temporaryParent } from '../files/temporaryFolder';
@@ -25,7 +25,7 @@ export function openBackupAccess(tools: ProgramTools = {}, piped?: string): Back
   const storage: BackupStorage = {
     read: (location, maxBytes, signal) => readStoredFile(location, maxBytes, tools, signal),
     list: async (location, signal) => {
-      if (location !== pipeName || piped === undefined) {
+      if (location !== stdinPath || piped === undefined) {
         return listFiles(location, tools, signal);
       }
       const { files } = await listFiles(piped, tools, signal);
@@ -35,7 +35,7 @@ export function openBackupAccess(tools: ProgramTools = {}, piped?: string): Back
   return {
     ...storage,
     examine: async (location, expected, signal) => {
-      const file = await fetchFile(location === pipeName ? (piped ?? '') : location, tools, signal);
+      const file = await fetchFile(location === stdinPath ? (piped ?? '') : location, tools, signal);
       try {
         return await examineFile(file.path, expected, storage, signal);
       } catch (error) {

@@ -13,7 +13,7 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
 import { findProgram, foldersOnPath } from '../../core/base/findProgram';
-import { noteProcess } from '../../core/base/ownFolders';
+import { recordFolderProcess } from '../../core/base/ownFolders';
 import { canAccess, fullPath } from '../../core/base/regularFile';
 import { isOlderRelease } from '../../core/snapshot/snapshotDescription';
 import { databaseSize } from '../../core/snapshot/snapshotDigest';
@@ -118,7 +118,7 @@ export async function restorePrivateMember(
     timeout: maxMemberWait,
   });
   onStart?.(restoring.child);
-  const [restored] = await Promise.allSettled([restoring, noteProcess(folder, restoring.child.pid)]);
+  const [restored] = await Promise.allSettled([restoring, recordFolderProcess(folder, restoring.child.pid)]);
   throwIfAborted(signal);
   if (restored.status === 'rejected') {
     return undefined;

@@ -6,10 +6,10 @@ import * as l10n from '@vscode/l10n';
 import type { DrillLogin, Judgment } from '../../capabilities/backups/check/backupAccess';
 import { emptyBytes } from '../../core/base/bytes';
 import { isOutage, throwIfAborted } from '../../core/base/errors';
-import { noteProcess } from '../../core/base/ownFolders';
+import { recordFolderProcess } from '../../core/base/ownFolders';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { SnapshotDescription } from '../../core/snapshot/snapshotDescription';
-import { findRelease, isOlderRelease } from '../../core/snapshot/snapshotDescription';
+import { findDatabaseRelease, isOlderRelease } from '../../core/snapshot/snapshotDescription';
 import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { pagesBelow } from '../../core/writes/keyPages';
 import { keysText, millisecondsText, numberText } from '../../report/messageText';
@@ -41,7 +41,7 @@ export async function runDrill(
   if (typeof programs === 'string') {
     return { level: 'unknown', sentence: programs };
   }
-  const release = findRelease(description) ?? programs.release;
+  const release = findDatabaseRelease(description) ?? programs.release;
   if (isOlderRelease(programs.release, release)) {
     return {
       level: 'unknown',
@@ -131,7 +131,7 @@ class Drill {
     const child = spawn(this.programs.etcd, args, { cwd: this.folder.path, env, stdio: 'ignore' });
     child.on('error', () => this.exited.abort()).once('exit', () => this.exited.abort());
     this.guard(child);
-    await noteProcess(this.folder.path, child.pid);
+    await recordFolderProcess(this.folder.path, child.pid);
   }
 
   /** Returns undefined if the member ends, or does not serve in time. */

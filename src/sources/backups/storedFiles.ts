@@ -14,12 +14,12 @@ import {
   readRegularFile,
   statRegularFile,
 } from '../../core/base/regularFile';
-import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/remotePath';
+import { parseRemotePath, type RemotePath, stdinPath } from '../../core/base/remotePath';
 import { singleQuoted } from '../../core/base/shellQuoting';
-import { chooseParts, listParts, parsePart } from '../../core/snapshot/backupParts';
+import { chooseParts, listParts, parseBackupPart } from '../../core/snapshot/backupParts';
 import { headBytes, isListedIncrement, type StoredFile } from '../../core/snapshot/backupRows';
 import { ByteStream } from '../../core/snapshot/byteStream';
-import { limited, requireSpace, unpackError } from '../../core/snapshot/unpacking';
+import { limitUnpackedSize, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 import { mayExist } from '../nodes/probeScript';
 import { openRootShell } from '../tunnels/rootShell';
@@ -189,7 +189,7 @@ export async function readStoredFile(
     return readRegularFile(location, maxBytes);
   }
   const chunks: Uint8Array[] = [];
-  for await (const chunk of limited(
+  for await (const chunk of limitUnpackedSize(
     streamRemote(remote, [{ path: remote.path, bytes: maxBytes }], tools, signal),
     { bytes: 0 },
     maxBytes,
@@ -211,11 +211,11 @@ export type LocalFile = TemporaryFolder;
 export async function fetchFile(location: string, tools: ProgramTools, signal: AbortSignal): Promise<LocalFile> {
   const remote = parseRemotePath(location);
   if (!remote) {
-    return location === pipeName
+    return location === stdinPath
       ? copyPrivately(addAbortSignal(signal, process.stdin), location, signal)
       : { path: location, remove: async () => undefined };
   }
-  if (parsePart(remote.path)?.isFull === false) {
+  if (parseBackupPart(remote.path)?.isFull === false) {
     return fetchParts(remote, location, tools, signal);
   }
   const [file] = (await listRemote(remote, tools, signal)).files;
@@ -223,7 +223,11 @@ export async function fetchFile(location: string, tools: ProgramTools, signal: A
     throw new EtcdscopeError('file.unreadable', { path: location, reason: 'notAFile' });
   }
   const copy = await copyPrivately(
-    limited(streamRemote(remote, [{ path: remote.path, bytes: file.bytes }], tools, signal), { bytes: 0 }, file.bytes),
+    limitUnpackedSize(
+      streamRemote(remote, [{ path: remote.path, bytes: file.bytes }], tools, signal),
+      { bytes: 0 },
+      file.bytes,
+    ),
     location,
     signal,
   );
@@ -252,7 +256,7 @@ async function fetchParts(
     bytes: sizes.get(name) ?? 0,
   }));
   const folder = await temporaryFolder();
-  const chunks = withinFreeSpace(limited(streamRemote(remote, chosen, tools, signal)), folder.path);
+  const chunks = withinFreeSpace(limitUnpackedSize(streamRemote(remote, chosen, tools, signal)), folder.path);
   try {
     const stream = new ByteStream(chunks);
     for (const { name, bytes } of chosen) {
@@ -277,7 +281,7 @@ async function copyPrivately(
   const path = join(folder.path, /\w[\w.-]{0,100}$/.exec(location)?.[0] ?? 'backup');
   try {
     await pipeline(
-      withinFreeSpace(limited(chunks), dirname(path)),
+      withinFreeSpace(limitUnpackedSize(chunks), dirname(path)),
       (await createPrivateFile(path)).createWriteStream(),
     );
     return { ...folder, path };

@@ -3,7 +3,7 @@
  */
 
 import { chooseMainAnswer, type LiveAnswer } from '../../core/diagnosis/liveAnswer';
-import { isSeparate } from '../../core/diagnosis/membership';
+import { isSplitOff } from '../../core/diagnosis/membership';
 import type { EtcdReader } from '../../core/etcd/etcdReader';
 import { Deadline } from '../../core/health/deadline';
 import { type ComparisonOptions, findRevisionGap, hashMembers } from '../../core/health/hashMembers';
@@ -27,7 +27,7 @@ export async function compareMembers(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<LiveAnswer, LiveAnswer>> {
   const main = chooseMainAnswer(members.map(({ answer }) => answer));
-  const comparable = members.filter(({ answer }) => main && answer.hasLeader && !isSeparate(answer, main));
+  const comparable = members.filter(({ answer }) => main && answer.hasLeader && !isSplitOff(answer, main));
   const byId = new Map(comparable.map(member => [member.answer.id, member]));
   if (byId.size < 2) {
     return new Map();

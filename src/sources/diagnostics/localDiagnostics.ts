@@ -12,8 +12,8 @@ import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/re
 import { findUtf16, streamAsUtf8 } from '../../core/base/textFile';
 import type { DiagnosticFile } from '../../core/diagnosis/diagnosticFile';
 import { archiveEntries } from '../../core/snapshot/archiveEntries';
-import { formatOf, withStart } from '../../core/snapshot/fileFormat';
-import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/unpacking';
+import { formatOf, peekStreamStart } from '../../core/snapshot/fileFormat';
+import { limitUnpackedSize, readFormat, requireSpace, unpackError } from '../../core/snapshot/unpacking';
 import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
 
 export interface LocalOptions {
@@ -202,12 +202,14 @@ export async function* textFile(
   options: LocalOptions,
   file?: string,
 ): AsyncGenerator<DiagnosticFile, void> {
-  const packed = await withStart(explained(given, name));
+  const packed = await peekStreamStart(explained(given, name));
   const isPacked = formatOf(packed.start) === 'gzip';
   // The errors of both streams are thrown in the reader.
   const unpacked = () =>
-    limited(pipeline(Readable.from(packed.content), createGunzip({ chunkSize: chunkBytes }), () => undefined));
-  const { start, content } = isPacked ? await withStart(explained(unpacked(), name)) : packed;
+    limitUnpackedSize(
+      pipeline(Readable.from(packed.content), createGunzip({ chunkSize: chunkBytes }), () => undefined),
+    );
+  const { start, content } = isPacked ? await peekStreamStart(explained(unpacked(), name)) : packed;
   const path = isPacked ? undefined : file;
   // A crash leaves zeros in a log, but not in its first line.
   if ((!findUtf16(start) && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { hasCode } from '../../core/base/errors';
-import { findStore } from '../../core/snapshot/backupParts';
+import { findBackupStore } from '../../core/snapshot/backupParts';
 import { findDatabase } from '../../core/snapshot/findDatabase';
 import { readFormat } from '../../core/snapshot/unpacking';
 
@@ -14,7 +14,7 @@ export interface FileKind {
 
 /** Folders, and archives of them, usually contain the log of a member. Incremental backups are read like one. */
 export async function looksLikeLog(path: string): Promise<boolean> {
-  return (await isFolder(path)) || /\.(tar|tgz|tar\.gz)$/i.test(path) || (await findStore(path)) !== undefined;
+  return (await isFolder(path)) || /\.(tar|tgz|tar\.gz)$/i.test(path) || (await findBackupStore(path)) !== undefined;
 }
 
 function isFolder(path: string): Promise<boolean> {

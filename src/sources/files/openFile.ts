@@ -2,7 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { removeLeftFolders } from '../../core/base/ownFolders';
-import { findStore, parsePart } from '../../core/snapshot/backupParts';
+import { findBackupStore, parseBackupPart } from '../../core/snapshot/backupParts';
 import { openSnapshot, type SnapshotOptions } from '../../core/snapshot/openSnapshot';
 import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/unpacking';
@@ -55,7 +55,7 @@ export async function openSnapshotFile(
  */
 export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
   const { unpackingDirectory } = opening;
-  const store = await findStore(path);
+  const store = await findBackupStore(path);
   if (store) {
     return unpackStore(path, store, opening);
   }
@@ -104,10 +104,10 @@ export function withPath(error: unknown, path: string): unknown {
   if (!isEtcdscopeError(error) || error.facts.path === undefined) {
     return error;
   }
-  const part = parsePart(String(error.facts.path));
+  const part = parseBackupPart(String(error.facts.path));
   let known = path;
   if (part && basename(part.path) !== basename(path)) {
-    known = join(parsePart(path) ? dirname(path) : path, basename(part.path));
+    known = join(parseBackupPart(path) ? dirname(path) : path, basename(part.path));
   }
   return new EtcdscopeError(error.code, { ...error.facts, path: known }, { cause: error.cause });
 }

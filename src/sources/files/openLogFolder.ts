@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { removeLeftFolders } from '../../core/base/ownFolders';
 import { canAccess, fullPath } from '../../core/base/regularFile';
-import { findStore } from '../../core/snapshot/backupParts';
+import { findBackupStore } from '../../core/snapshot/backupParts';
 import { openWriteAheadLog } from '../../core/snapshot/openWriteAheadLog';
 import type { WriteAheadLog } from '../../core/snapshot/writeAheadLog';
 import type { LogFile } from '../../report/connectionConfiguration';
@@ -31,7 +31,7 @@ export async function openLogFolder(
   const { unpackingDirectory, signal } = opening;
   let unpacked: UnpackedSnapshot | undefined;
   try {
-    const backups = await findStore(path);
+    const backups = await findBackupStore(path);
     if (backups) {
       return await openStore(path, backups, opening);
     }

@@ -4,7 +4,14 @@ import { dirname } from 'node:path';
 import type { SurvivingFiles } from '../../capabilities/source';
 import { presentItems } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
-import { chooseParts, endStoreAt, findStore, listParts, type Moment, parsePart } from '../../core/snapshot/backupParts';
+import {
+  chooseParts,
+  endStoreAt,
+  findBackupStore,
+  listParts,
+  type Moment,
+  parseBackupPart,
+} from '../../core/snapshot/backupParts';
 import { findMemberFiles } from '../../core/snapshot/findDatabase';
 import { listLeftOut } from '../../core/snapshot/rebuildAccount';
 import type { RebuildSource } from '../../core/snapshot/rebuildSnapshot';
@@ -32,7 +39,7 @@ export async function withSurvivingFiles<T>(
   const open = async (moment?: Moment): Promise<SurvivingFiles> => {
     const sources: (RebuildSource & { readonly backup: string | undefined })[] = [];
     for (const name of omitEarlierParts([...new Set(paths)])) {
-      const store = moment && (await findStore(name));
+      const store = moment && (await findBackupStore(name));
       const path = store ? endStoreAt(store, moment).end.path : name;
       const found = await sourcesIn(path, opening, unpacked).catch((error: unknown) => {
         throw withPath(error, name);
@@ -63,7 +70,7 @@ export async function withSurvivingFiles<T>(
 
 /** Returns false if a moment requires different parts of a store. Otherwise, the later parts show what is discarded. */
 async function covers({ name, chain }: RebuildSource, moment: Moment): Promise<boolean> {
-  const store = chain && (await findStore(name));
+  const store = chain && (await findBackupStore(name));
   if (!store) {
     return true;
   }
@@ -75,7 +82,7 @@ function omitEarlierParts(paths: readonly string[]): readonly string[] {
   const parts = listParts(paths);
   const isBeforeOther = (path: string) => {
     const own = parts.filter(part => dirname(part.path) === dirname(path));
-    return parsePart(path) !== undefined && own.some(({ isFull }) => !isFull) && own.at(-1)?.path !== path;
+    return parseBackupPart(path) !== undefined && own.some(({ isFull }) => !isFull) && own.at(-1)?.path !== path;
   };
   return paths.filter(path => !isBeforeOther(path));
 }
@@ -92,7 +99,7 @@ async function sourcesIn(
     }
     return copy;
   };
-  if (await findStore(path)) {
+  if (await findBackupStore(path)) {
     const merged = keep(await unpackDatabase(path, opening));
     return [{ database: merged?.path, chain: merged?.chain }];
   }

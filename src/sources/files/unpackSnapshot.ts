@@ -14,7 +14,7 @@ import {
   maxUnpackedBytes,
   readFormat,
   requireSpace,
-  tooLarge,
+  tooLargeToUnpackError,
   unpackError,
 } from '../../core/snapshot/unpacking';
 
@@ -139,7 +139,7 @@ async function unpackInto(target: FileHandle, path: string, directory: string, o
       return;
     }
     if (written > maxBytes) {
-      throw tooLarge(maxBytes);
+      throw tooLargeToUnpackError(maxBytes);
     }
   }
 }
@@ -165,7 +165,7 @@ async function confirmSize(
     return;
   }
   if (unpacked > maxBytes) {
-    throw tooLarge(maxBytes);
+    throw tooLargeToUnpackError(maxBytes);
   }
   const free = await requireSpace(directory, unpacked);
   if (confirm && !(await confirm({ unpacked, free }))) {

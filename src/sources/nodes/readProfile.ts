@@ -4,7 +4,7 @@ import { isSignedBy, readCertificates } from '../../core/diagnosis/certificateFi
 import { second } from '../../core/diagnosis/evidence';
 import { flagsIn, isLiteral, readSettings } from '../../core/diagnosis/settingsFile';
 import { findHostPath, readManifest } from '../../core/diagnosis/staticPodManifest';
-import type { Layout } from '../../core/nodes/distributionLayout';
+import type { DistributionLayout } from '../../core/nodes/distributionLayout';
 import { usualDataDirectory } from '../../core/nodes/nodePaths';
 import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ClientFiles } from '../../core/nodes/nodeSetup';
@@ -87,7 +87,7 @@ function isOfApiServer({ text }: ProbePart): boolean {
 /** Also returns the files with the settings, the strongest first. */
 function findLauncher(
   output: ProbeOutput,
-  known: Layout | undefined,
+  known: DistributionLayout | undefined,
 ): { launcher: Launcher | undefined; settings: readonly ProbePart[] } {
   const under = (service: string | undefined) => ({ service, state: readServiceState(output, service) });
   const manifests = output.all('manifest').filter(part => !isOfApiServer(part));
@@ -198,7 +198,7 @@ function readDatabases(output: ProbeOutput): readonly NodeDatabase[] {
 }
 
 /** The certificates of a distribution name the loopback address. Others are only sure to name the advertised one. */
-function chooseEndpoint(flags: Flags, known: Layout | undefined): string {
+function chooseEndpoint(flags: Flags, known: DistributionLayout | undefined): string {
   const urlsIn = (name: string) =>
     (flags.get(name) ?? '').split(',').filter(url => /^https?:\/\/[\w.:[\]-]+:\d+$/.test(url));
   const listening = urlsIn('listen-client-urls').map(url => url.replace('//0.0.0.0:', '//127.0.0.1:'));

@@ -8,7 +8,7 @@
 import { win32 } from 'node:path';
 import { textFromBytes } from '../../core/base/bytes';
 import { presentItems } from '../../core/base/collections';
-import { visible } from '../../core/base/visibleText';
+import { visibleText } from '../../core/base/visibleText';
 import { etcdctlStart, type ReachedBy } from '../../report/etcdctlCommand';
 
 /** `bash` includes zsh. `posix` is any other shell with `printf`, such as fish. */
@@ -113,7 +113,7 @@ function commonWord(bytes: Uint8Array): string | undefined {
 /** Returns bytes as an argument for bash and zsh, readable if nothing in it has to be escaped. */
 function bashWord(bytes: Uint8Array, special: RegExp): string | undefined {
   const text = textFromBytes(bytes);
-  if (text !== undefined && visible(text) === text && !special.test(text)) {
+  if (text !== undefined && visibleText(text) === text && !special.test(text)) {
     return `'${text}'`;
   }
   // No shell can pass a zero byte.

@@ -4,7 +4,7 @@ import { startGuard } from '../../sources/tunnels/tunnelPrograms';
 
 /**
  * Creates a temporary folder that is deleted as soon as this process ends, also if it is killed. The process that works
- * in the folder ends first, see `noteProcess`.
+ * in the folder ends first, see `recordFolderProcess`.
  * @param guard The path of the built `folderGuard.ts`.
  */
 export async function guardedFolder(guard: string): Promise<TemporaryFolder> {

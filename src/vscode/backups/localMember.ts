@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { noteProcess } from '../../core/base/ownFolders';
+import { recordFolderProcess } from '../../core/base/ownFolders';
 import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
@@ -89,7 +89,7 @@ async function restoreAndStart(
       await remove();
     }
   });
-  await noteProcess(folder, await terminal.processId);
+  await recordFolderProcess(folder, await terminal.processId);
   if (!(await member.waitUntilListening(ended.signal))) {
     // The terminal shows why it ended, or what it is still doing.
     return;

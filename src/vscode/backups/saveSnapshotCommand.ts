@@ -5,7 +5,7 @@ import * as vscode from 'vscode';
 import { ageText, membersToSaveFrom, type SavedResult, saveAndAudit, savedText } from '../../capabilities/backups';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { ClusterFacts } from '../../core/health/healthFacts';
-import { conditionOf } from '../../core/health/quorum';
+import { judgeClusterCondition } from '../../core/health/quorum';
 import { type SnapshotSource, snapshotSources, sourceName } from '../../core/operations/snapshotSources';
 import { commands } from '../../manifest/commands';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -33,7 +33,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
   const source = await connectedCluster(services.connections, id);
   const checking = l10n.t("Checking the members of '{0}'", shortened(name));
   const facts = await withCancellableProgress(checking, (_report, signal) => membersToSaveFrom(source.store, signal));
-  const isQuorumLost = conditionOf(facts).outage !== undefined;
+  const isQuorumLost = judgeClusterCondition(facts).outage !== undefined;
   const member = await chooseMember(facts, isQuorumLost, title);
   const path = member && (await choosePath(title, name));
   if (!member || path === undefined) {

@@ -5,7 +5,13 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { FileSource } from '../../capabilities/source';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import { type BackupPart, chooseParts, findStore, listEnds, parsePart } from '../../core/snapshot/backupParts';
+import {
+  type BackupPart,
+  chooseParts,
+  findBackupStore,
+  listLastBackupParts,
+  parseBackupPart,
+} from '../../core/snapshot/backupParts';
 import { commands } from '../../manifest/commands';
 import { views } from '../../manifest/ids';
 import { isFile, type LogSources, sourceKind } from '../../report/connectionConfiguration';
@@ -198,9 +204,9 @@ export async function chooseSnapshot(
  * together.
  */
 async function offerLaterChanges(path: string): Promise<void> {
-  const parts = (parsePart(path) && (await findStore(dirname(path))))?.parts ?? [];
+  const parts = (parseBackupPart(path) && (await findBackupStore(dirname(path))))?.parts ?? [];
   const isItsEnd = (end: BackupPart) => !end.isFull && chooseParts({ parts, end })[0]?.path === path;
-  const last = listEnds(parts).find(isItsEnd)?.path;
+  const last = listLastBackupParts(parts).find(isItsEnd)?.path;
   if (last === undefined) {
     return;
   }

@@ -1,6 +1,6 @@
 import { hasCode } from '../../core/base/errors';
 import { type KeyRange, nextKey, prefixEnd } from '../../core/base/keyRange';
-import { reaches } from '../../core/keyspace/spans';
+import { reachesRangeEnd } from '../../core/keyspace/spans';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import { exists, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';
@@ -89,7 +89,7 @@ function directoriesAround(tree: ConnectionTree, { key, rangeEnd = nextKey(key) 
   const path: PrefixNode[] = [];
   for (let level = tree.loadedLevel(tree.root); level; ) {
     const row = rowOfKey(level.rows, key);
-    if (row?.kind !== 'prefix' || !reaches(prefixEnd(row.prefix), rangeEnd)) {
+    if (row?.kind !== 'prefix' || !reachesRangeEnd(prefixEnd(row.prefix), rangeEnd)) {
       break;
     }
     path.push(row);

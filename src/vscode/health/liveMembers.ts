@@ -2,7 +2,7 @@ import type { ClusterKnowledge } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { collectMembers } from '../../core/health/collectMembers';
-import { conditionOf } from '../../core/health/quorum';
+import { judgeClusterCondition } from '../../core/health/quorum';
 import { Poller } from '../shared/connections/poller';
 import type { Services } from '../shared/services';
 
@@ -65,7 +65,7 @@ export class LiveMembers implements Disposable {
         const live = await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer });
         entry.last = { live, lastReached: live.quorum ? live : entry.last?.lastReached };
         // The tree and the status bar poll less often, and would look healthy beside this outage.
-        if (conditionOf(live).outage && !connections.find(id)?.condition?.outage) {
+        if (judgeClusterCondition(live).outage && !connections.find(id)?.condition?.outage) {
           void connections.check(id);
         }
       }

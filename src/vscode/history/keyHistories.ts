@@ -14,7 +14,7 @@ import {
 import { type Host, runCapability } from '../../capabilities/runCapability';
 import { DisposableOwner } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
-import { readKey, readPast } from '../../core/keyspace/readKey';
+import { readKey, readKeyAtRevision } from '../../core/keyspace/readKey';
 import { isInRange } from '../../core/keyspace/spans';
 import { commands } from '../../manifest/commands';
 import { about } from '../../report/buttons';
@@ -247,7 +247,7 @@ export class KeyHistories extends DisposableOwner {
     requireGeneration(connections, page.target.connectionId, page.read.generation);
     for (const { connectionId, type, readRevision: revision } of previous ? [written, previous] : [written]) {
       const reader = await connections.reader(connectionId);
-      if (type === 'put' && (await readPast(reader, key, { revision, keysOnly: true })) === 'compacted') {
+      if (type === 'put' && (await readKeyAtRevision(reader, key, { revision, keysOnly: true })) === 'compacted') {
         await this.refresh(page);
         const found = page.read.answer.result.rows.find(each => each.written.modRevision === written.modRevision);
         if (!found) {

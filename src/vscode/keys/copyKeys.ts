@@ -6,7 +6,7 @@ import { equalBytes } from '../../core/base/bytes';
 import { type BatchLimits, batchesOf, presentItems } from '../../core/base/collections';
 import { prefixRange } from '../../core/base/keyRange';
 import type { KeyValue } from '../../core/base/keyValue';
-import { type KeyspaceReader, keysTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
+import { type KeyspaceReader, multiRangeLimits, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { renamedCopies } from '../../core/writes/renamedCopies';
@@ -138,7 +138,7 @@ async function* readDirectories(
 }
 
 /** The keys that are read together. Their values can have 24 MiB. */
-const together: BatchLimits<KeyTarget> = { ...keysTogether, maxItems: 16 };
+const together: BatchLimits<KeyTarget> = { ...multiRangeLimits, maxItems: 16 };
 
 async function* readSingle(
   reader: KeyspaceReader,

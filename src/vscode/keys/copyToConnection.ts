@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
-import { commonDirectory, type Delimiters, delimitersFrom, endingLike } from '../../core/keyspace/delimiters';
+import { commonDirectory, type Delimiters, delimitersFrom, withDelimiterLike } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
@@ -61,7 +61,7 @@ async function askPlace(
 ): Promise<Uint8Array | undefined> {
   const delimiters = delimitersFrom(delimiterOf(source.configuration));
   const isKey = rows.length === 1 && rows.some(row => 'key' in row);
-  const complete = (name: Uint8Array) => (isKey ? name : endingLike(name, from, delimiters));
+  const complete = (name: Uint8Array) => (isKey ? name : withDelimiterLike(name, from, delimiters));
   const isSame = source.configuration.id === configuration.id;
   const value = keyText(from);
   const typed = await showInputBox({

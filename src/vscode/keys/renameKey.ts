@@ -8,11 +8,11 @@ import { mayBeProduction } from '../../capabilities/protection';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyRange';
-import { delimiterAtEnd, delimitersFrom, endingLike, parentOf } from '../../core/keyspace/delimiters';
+import { delimiterAtEnd, delimitersFrom, parentOf, withDelimiterLike } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { MoveRequest } from '../../core/writes/changeJournal';
-import { obstacleTo } from '../../core/writes/moveKeys';
+import { findRenameObstacle } from '../../core/writes/moveKeys';
 import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -140,7 +140,7 @@ async function askName(
   }
   const delimiters = delimitersFrom(delimiterOf(connection.configuration));
   const ending = isPrefix ? delimiterAtEnd(from, delimiters) : undefined;
-  const complete = (name: Uint8Array) => (isPrefix ? endingLike(name, from, delimiters) : name);
+  const complete = (name: Uint8Array) => (isPrefix ? withDelimiterLike(name, from, delimiters) : name);
   const value = keyText(from);
   const start = keyText(parentOf(from, delimiters)).length;
   const end = value.length - (ending ? keyText(ending).length : 0);
@@ -191,7 +191,7 @@ async function findProblem(services: Services, connectionId: string, request: Mo
   if (!isPrefix && taken > 0) {
     return nameError(l10n.t('{0} already exists.', quoted(to)));
   }
-  switch (first && obstacleTo(first, concatBytes(to, first.key.subarray(from.length)), reader.etcdPrefixes)) {
+  switch (first && findRenameObstacle(first, concatBytes(to, first.key.subarray(from.length)), reader.etcdPrefixes)) {
     case 'unnamed':
       return nameError(l10n.t('A key has at least one byte.'));
     case 'encrypted':

@@ -8,7 +8,7 @@ import { isObjectKey } from '../../capabilities/values/shared/documentFormat';
 import { presentItems } from '../../core/base/collections';
 import { hasCode, throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyRange';
-import { readPast } from '../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../core/keyspace/readKey';
 import type { UndoResult } from '../../core/writes/undo';
 import { commands } from '../../manifest/commands';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -162,7 +162,7 @@ async function reportUndo(
 
 async function conflictAdvice({ connections }: Services, write: RecentWrite, key: Uint8Array): Promise<Lines> {
   const former = await liveStore(connections, write.connectionId)
-    .then(store => readPast(store, key, { revision: write.revision - 1n, keysOnly: true }))
+    .then(store => readKeyAtRevision(store, key, { revision: write.revision - 1n, keysOnly: true }))
     .catch(throwIfUnexpected);
   return [
     typeof former === 'object' && l10n.t('You can restore the former revision from the history.'),

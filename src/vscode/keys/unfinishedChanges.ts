@@ -1,5 +1,5 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import { leftIn } from '../../core/base/ownFolders';
+import { findLeftPaths } from '../../core/base/ownFolders';
 import { sharedFolder } from '../../core/base/workNotes';
 import type { Connection } from '../shared/connections/connection';
 import type { Services } from '../shared/services';
@@ -22,7 +22,7 @@ export function followUnfinishedChanges(services: Services): Disposable {
 
 async function reportChanges(services: Services, { configuration, source }: Connection): Promise<void> {
   const store = source?.store;
-  if (store && (await leftIn(sharedFolder('changes'))).length > 0) {
+  if (store && (await findLeftPaths(sharedFolder('changes'))).length > 0) {
     const { reportInterruptedChanges } = await import('.');
     await reportInterruptedChanges(services, configuration.id, store);
   }

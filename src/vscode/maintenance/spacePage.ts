@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { type EarlierAnalysis, minInterval, type SpaceAnalysis, spaceCapability } from '../../capabilities/maintenance';
-import type { Area } from '../../core/inspection/spaceTotals';
+import type { SpaceArea } from '../../core/inspection/spaceTotals';
 import { type CommandId, commands } from '../../manifest/commands';
 import { about } from '../../report/buttons';
 import { shownKey } from '../../report/keyInput';
@@ -88,7 +88,7 @@ interface Choice {
 async function offerActions(
   { connections }: Services,
   connectionId: string,
-  { key, isPrefix }: Pick<Area, 'key' | 'isPrefix'>,
+  { key, isPrefix }: Pick<SpaceArea, 'key' | 'isPrefix'>,
 ): Promise<void> {
   const connection = connections.find(connectionId);
   const choices: readonly Choice[] = isPrefix

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../core/base/collections';
-import { leaseText } from '../../core/base/keyValue';
+import { formatLeaseId } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { FieldChange } from '../../core/kubernetes/fieldChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
@@ -69,7 +69,7 @@ function factsOf(entry: EventEntry): DetailsView['facts'] {
           },
         ])),
     change === 'deleted' && before && { name: l10n.t('value'), value: bytesText(before.length) },
-    lease !== 0n && { name: l10n.t('lease'), value: leaseText(lease) },
+    lease !== 0n && { name: l10n.t('lease'), value: formatLeaseId(lease) },
   ]);
 }
 

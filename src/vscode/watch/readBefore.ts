@@ -1,5 +1,5 @@
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { readPast } from '../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../core/keyspace/readKey';
 import type { EventEntry } from './listEntry';
 
 /**
@@ -15,6 +15,6 @@ export async function readBefore(
   if (revision <= 0n) {
     return undefined;
   }
-  const before = await readPast(reader, key, { revision });
+  const before = await readKeyAtRevision(reader, key, { revision });
   return before === 'compacted' ? undefined : before?.value;
 }

@@ -1,4 +1,4 @@
-import { hasAt } from '../../core/kubernetes/atRestLabel';
+import { hasPrefixAt } from '../../core/kubernetes/atRestLabel';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { maxChoices } from '../../protocol/watch';
 import { nameOfKey } from './listEntry';
@@ -62,7 +62,7 @@ function hashOf(bytes: Uint8Array, length: number): number {
 }
 
 function isWithin(key: Uint8Array, length: number, directory: Uint8Array): boolean {
-  return directory.length === length && hasAt(key, 0, length, directory);
+  return directory.length === length && hasPrefixAt(key, 0, length, directory);
 }
 
 function addBounded(seen: Set<string>, name: string): void {

@@ -18,7 +18,7 @@ import { readPastKeys } from '../../../src/core/keyspace/readKey';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../src/core/writes/changePlan';
 import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
-import { findObstacles } from '../../../src/core/writes/restoreObstacles';
+import { findRestoreObstacles } from '../../../src/core/writes/restoreObstacles';
 import { plainCodec } from '../../../src/core/writes/valueCodec';
 import { startEtcd } from '../../support/etcd';
 
@@ -63,7 +63,7 @@ export async function run(args: readonly string[]): Promise<void> {
 async function restore(store: EtcdStore, keys: readonly FormerKey[]): Promise<number> {
   const source = { reader: store, codec: plainCodec };
   const plan = await planRestoration(source, store, keys);
-  const { bindings } = await findObstacles(source, source, plan);
+  const { bindings } = await findRestoreObstacles(source, source, plan);
   const { applied } = await carryOutRestoration(source, store, { ...plan, bindings });
   return applied.filter(({ outcome }) => outcome === 'done').length;
 }

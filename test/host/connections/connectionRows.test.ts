@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { clusterSource } from '../../../src/capabilities/source';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectMembers } from '../../../src/core/health/collectMembers';
-import { conditionOf } from '../../../src/core/health/quorum';
+import { judgeClusterCondition } from '../../../src/core/health/quorum';
 import { connectionItem } from '../../../src/vscode/browse/connectionItem';
 import { conditionItem } from '../../../src/vscode/browse/otherItems';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
@@ -26,7 +26,7 @@ it('the row of a production cluster shows a problem first, and is red only with 
       const configuration = { id: 'prod', name: 'prod', endpoints: etcd.endpoints, production: true };
       const connection: Connection = {
         ...connectedTo(clusterSource(configuration, store, '3.5.30')),
-        condition: conditionOf(await collectMembers(store, { isBrief: true, areEndpointsEnough: true })),
+        condition: judgeClusterCondition(await collectMembers(store, { isBrief: true, areEndpointsEnough: true })),
       };
       return shown(conditionItem(node, connection));
     };

@@ -4,7 +4,7 @@ import { healthReport } from '../../../src/capabilities/health/checks/healthRepo
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { known } from '../../../src/core/health/healthFacts';
+import { knownFact } from '../../../src/core/health/healthFacts';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId, panels } from '../../../src/manifest/ids';
 import type { ReportView } from '../../../src/report/reportView';
@@ -357,7 +357,11 @@ function hostileReport(text: string): string {
     ],
     {
       members: [
-        sampleMember({ name: text, endpoint: text, status: known(sampleStatus({ version: text, errors: [text] })) }),
+        sampleMember({
+          name: text,
+          endpoint: text,
+          status: knownFact(sampleStatus({ version: text, errors: [text] })),
+        }),
       ],
       unmatchedEndpoints: [{ url: text, isConfigured: true, isAdvertised: false }],
     },

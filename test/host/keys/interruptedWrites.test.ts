@@ -4,7 +4,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyRange';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { planChanges } from '../../../src/core/writes/changePlan';
-import { linksOf } from '../../../src/core/writes/objectLinks';
+import { readObjectLinks } from '../../../src/core/writes/objectLinks';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { ownedObjects } from '../../support/ownedObjects';
@@ -112,7 +112,9 @@ describe('a change of many keys that loses its cluster', function () {
     warning.answer('Finish Restoring');
     (await next(/^Restore 135 keys/)).answer('Restore 135 Keys');
     await next(/^Wrote 135 of 135 keys/);
-    const [owner, ...owned] = (await store.range(prefixRange(prefix))).keyValues.map(({ value }) => linksOf(value));
+    const [owner, ...owned] = (await store.range(prefixRange(prefix))).keyValues.map(({ value }) =>
+      readObjectLinks(value),
+    );
     assert.equal(owned.filter(({ owners }) => owners[0]?.uid === owner?.uid).length, 134);
     assert.ok(!shown.some(({ text }) => text.includes('Nothing was changed')));
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readObjectTables } from '../../../src/capabilities/browse/shared/objectTables';
 import { bytesFromText, concatBytes, latin1FromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyRange';
-import { leaseText } from '../../../src/core/base/keyValue';
+import { formatLeaseId } from '../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { findLockName, findLocks } from '../../../src/core/keyspace/locks';
@@ -204,7 +204,8 @@ describe('a live table', function () {
         const lock = locks.find(each => latin1FromBytes(each.name) === findLockName(stored)?.replace(/\/$/, ''));
         const role = lock?.keys[0]?.createRevision === stored.createRevision ? 'holder' : 'waiting';
         const hours = 10 * (leases.indexOf(stored.lease) + 1);
-        const ofLease = stored.lease === 0n ? ['', '', ''] : [`${hours}h`, lock ? role : '', leaseText(stored.lease)];
+        const ofLease =
+          stored.lease === 0n ? ['', '', ''] : [`${hours}h`, lock ? role : '', formatLeaseId(stored.lease)];
         return [name, value.length > 60 ? `<${value.length} B>` : short, ...ofLease];
       });
       await eventually(
@@ -225,7 +226,7 @@ describe('a live table', function () {
     await open('/renewed/');
     const remaining = () => measureCell(shownRows()[0]?.cells[2] ?? '') ?? assert.fail('no time');
     await eventually('the time to count down', () => remaining() <= 13, 15_000);
-    await etcd.etcdctl(['lease', 'keep-alive', '--once', leaseText(lease)]);
+    await etcd.etcdctl(['lease', 'keep-alive', '--once', formatLeaseId(lease)]);
     await eventually('the renewal', () => remaining() > 14);
   });
 

@@ -31,7 +31,10 @@ describe('A handshake with BoringSSL', () => {
   });
   after(() => etcd?.stop());
 
-  /** Like etcdscope, it leaves the chain unverified: `findDistrust` judges that, and does not depend on the library. */
+  /**
+   * Like etcdscope, it leaves the chain unverified: `verifyServerCertificate` judges that, and does not depend on the
+   * library.
+   */
   async function shakeHands(version: string, options: readonly string[]): Promise<string> {
     const args = ['client', '-connect', `127.0.0.1:${etcd.members[0]?.port}`, '-max-version', version, ...options];
     const child = spawn(client, args, { env: { LD_LIBRARY_PATH: libraries }, timeout: 20_000 });

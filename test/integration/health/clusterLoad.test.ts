@@ -3,7 +3,7 @@ import { loadOf, loadReport } from '../../../src/capabilities/health/load/loadVi
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyRange';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
-import { beginLoad } from '../../../src/core/health/measureLoad';
+import { startMeasuringLoad } from '../../../src/core/health/measureLoad';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 
@@ -21,7 +21,7 @@ describe('the load of a cluster @newEtcd', () => {
       // Not counted: that is before the measurement.
       await Promise.all(Array.from({ length: lists }, list));
 
-      const finish = await beginLoad(store);
+      const finish = await startMeasuringLoad(store);
       for (let index = 0; index < lists; index++) {
         await list();
       }

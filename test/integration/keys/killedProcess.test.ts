@@ -10,7 +10,7 @@ import { countKeys } from '../../../src/core/keyspace/countKeys';
 import {
   type InterruptedChange,
   interruptedChanges,
-  journaled,
+  runWithJournal,
   writtenKeys,
 } from '../../../src/core/writes/changeJournal';
 import { moveKeys } from '../../../src/core/writes/moveKeys';
@@ -181,7 +181,7 @@ describe('what a killed process has left', function () {
   it('is small, however many keys are changed, and nothing at all after the change', async () => {
     const keys = Array.from({ length: 100_000 }, (_, index) => ({ key: bytesFromText(`${index}`), modRevision: 0n }));
     const change = { connectionId: 'lab', task: 'Importing keys', keys };
-    const length = await journaled(store, change, async () => (await noteText()).length, notes('changes'));
+    const length = await runWithJournal(store, change, async () => (await noteText()).length, notes('changes'));
     assert.ok(length > 10_000 && length < 4 * 1024 * 1024, String(length));
     assert.deepEqual(await readdir(notes('changes')), []);
   });

@@ -5,7 +5,7 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { findLeftovers } from '../../../src/core/inspection/findLeftovers';
 import { measureSpace } from '../../../src/core/inspection/measureSpace';
-import type { Area } from '../../../src/core/inspection/spaceTotals';
+import type { SpaceArea } from '../../../src/core/inspection/spaceTotals';
 import { storedVersions } from '../../../src/core/inspection/storedVersions';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { readKey } from '../../../src/core/keyspace/readKey';
@@ -72,7 +72,7 @@ describe('inspecting a snapshot and the cluster that was restored from it', () =
       older.map(({ readRevision }) => readKey(snapshot, key, { revision: readRevision })),
     );
     const expected = values.reduce((sum, value) => sum + key.length + (value?.value.length ?? 0), 0);
-    const areas = (area: Area): readonly Area[] => [area, ...area.parts.flatMap(areas)];
+    const areas = (area: SpaceArea): readonly SpaceArea[] => [area, ...area.parts.flatMap(areas)];
     const found = areas(root).find(area => equalBytes(area.key, key));
     assert.ok(expected > 0);
     assert.equal(found?.past, expected);

@@ -4,7 +4,7 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { collectMembers } from '../../../src/core/health/collectMembers';
 import { launchCommand } from '../../../src/core/nodes/internal/drivers/launchCommand';
-import { onceConnected } from '../../../src/core/operations/awaitCluster';
+import { retryUntilConnected } from '../../../src/core/operations/awaitCluster';
 import { soon } from '../../../src/core/operations/internal/runStep';
 import type { MemberChange } from '../../../src/core/operations/plan';
 import { planMemberChange } from '../../../src/core/operations/planMembers';
@@ -151,7 +151,7 @@ describe('changing the members of a cluster @oldEtcd', function () {
       const plan = await cluster.plan({ kind: 'add', name: 'second', ...learner });
       const member = await store.maintenance.addMember(endpoint, learner, soon);
       const promote = () => store.maintenance.promoteMember(endpoint, member, soon);
-      const promoting = onceConnected({ kind: 'promoteMember', member }, { store, plan }, promote, {
+      const promoting = retryUntilConnected({ kind: 'promoteMember', member }, { store, plan }, promote, {
         patienceMilliseconds: 0,
       });
       await rejectsWith(promoting, 'operation.stopped', { reason: 'notConnected' });

@@ -11,7 +11,7 @@ import { collectMembers } from '../../../src/core/health/collectMembers';
 import { runStep } from '../../../src/core/operations/internal/runStep';
 import type { PlanStep } from '../../../src/core/operations/plan';
 import { planFreeSpace } from '../../../src/core/operations/planFreeSpace';
-import { interruptedRun, pathOf } from '../../../src/core/operations/planJournal';
+import { interruptedRun, journalPath } from '../../../src/core/operations/planJournal';
 import { type PlanReport, type RunPlanOptions, runPlan } from '../../../src/core/operations/runPlan';
 import { fillQuota, type RunningEtcd, rejectsWith, startEtcd, startRestorableEtcd, withEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
@@ -115,7 +115,7 @@ describe('a plan that is carried out on three members', function () {
 
   it('stops when a different process has taken over', async () => {
     const plan = await planned();
-    const path = pathOf(plan.clusterId, journalFolder);
+    const path = journalPath(plan.clusterId, journalFolder);
     const takeOver = () => writeFileSync(path, readFileSync(path, 'utf8').replace(/"run":"\w/, '"run":"x'));
     const report = await runPlan(store, plan, { journalFolder, onEvent: once('compact', 'running', takeOver) });
     rmSync(path);

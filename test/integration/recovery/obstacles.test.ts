@@ -7,7 +7,7 @@ import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { objectAt } from '../../../src/core/kubernetes/json';
 import { carryOutRestoration, type FormerKey, planRestoration } from '../../../src/core/writes/restoration';
-import { findObstacles } from '../../../src/core/writes/restoreObstacles';
+import { findRestoreObstacles } from '../../../src/core/writes/restoreObstacles';
 import { plainCodec } from '../../../src/core/writes/valueCodec';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedKeys } from '../../support/kubernetesA';
@@ -50,7 +50,7 @@ describe('restoring Kubernetes objects that have obstacles', function () {
     const source = { reader: store, codec: plainCodec };
     const keys = [claim, service, namespace].map(key => ({ key, revision, expectedModRevision: 0n }));
     const plan = await planRestoration(source, store, keys);
-    const { claims, conflicts, bindings } = await findObstacles(source, source, plan);
+    const { claims, conflicts, bindings } = await findRestoreObstacles(source, source, plan);
     assert.deepEqual(claims, [{ key: claim, volume: 'pv-nfs-archive', state: 'gone' }]);
     assert.ok(conflicts.length > 0);
     assert.ok(conflicts.every(({ key, holder }) => equalBytes(key, service) && equalBytes(holder, thief)));
@@ -79,7 +79,7 @@ describe('restoring Kubernetes objects that have obstacles', function () {
       keys.push({ key, revision, expectedModRevision: written.revision });
     }
     const source = { reader: store, codec: plainCodec };
-    const { unknown } = await findObstacles(source, source, await planRestoration(source, store, keys));
+    const { unknown } = await findRestoreObstacles(source, source, await planRestoration(source, store, keys));
     assert.deepEqual(unknown.map(keyText).sort(), states.map(({ key }) => keyText(key)).sort());
   });
 });

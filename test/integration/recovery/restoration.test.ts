@@ -17,7 +17,7 @@ import { applyReturning } from '../../../src/core/writes/internal/restoration/ap
 import { planReturn } from '../../../src/core/writes/internal/restoration/planReturn';
 import { takenClaims } from '../../../src/core/writes/internal/restoration/takenClaims';
 import { moveKeys } from '../../../src/core/writes/moveKeys';
-import { linksOf } from '../../../src/core/writes/objectLinks';
+import { readObjectLinks } from '../../../src/core/writes/objectLinks';
 import { planDeletion } from '../../../src/core/writes/planDeletion';
 import {
   carryOutRestoration,
@@ -68,7 +68,7 @@ describe('restoring Kubernetes objects', function () {
 
   const read = async (name: string) => {
     const state = (await store.range({ key: bytesFromText(`/registry/${name}`) })).keyValues[0];
-    return state && { ...state, links: linksOf(state.value) };
+    return state && { ...state, links: readObjectLinks(state.value) };
   };
   const everything = async () => (await store.range(prefixRange(bytesFromText('/registry/')))).keyValues;
   const names = (keys: readonly Pick<KeyValue, 'key'>[]) =>
@@ -292,7 +292,7 @@ describe('restoring Kubernetes objects', function () {
     const found = (await store.get(shop)) ?? assert.fail();
     const owned = prefixRange(bytesFromText('/registry/secrets/big/'));
     const linked = (states: readonly KeyValue[]) =>
-      states.filter(({ value }) => linksOf(value).owners.length > 0).length;
+      states.filter(({ value }) => readObjectLinks(value).owners.length > 0).length;
     const [earlier, then, now] = await Promise.all(
       [found.createRevision - 1n, found.createRevision, undefined].map(
         async revision => (await store.range({ ...owned, revision })).keyValues,
@@ -301,7 +301,7 @@ describe('restoring Kubernetes objects', function () {
     // No operator misses any when it sees its object, and the garbage collector never sees one whose owner does not
     // exist.
     assert.deepEqual([linked(earlier ?? []), then?.length, now?.length, linked(now ?? [])], [0, 300, 300, 300]);
-    assert.equal(linksOf(now?.[299]?.value ?? assert.fail()).owners[0]?.uid, linksOf(found.value).uid);
+    assert.equal(readObjectLinks(now?.[299]?.value ?? assert.fail()).owners[0]?.uid, readObjectLinks(found.value).uid);
     assert.equal(new Set(now?.map(({ modRevision }) => modRevision)).size, 300);
   });
 
@@ -500,7 +500,7 @@ describe('restoring Kubernetes objects', function () {
         assert.equal((await undoDeletion(store, prefix, revision, { states })).conflicts, 0);
       }
       const { keyValues } = await store.range(prefixRange(prefix));
-      const links = keyValues.map(({ value }) => linksOf(value));
+      const links = keyValues.map(({ value }) => readObjectLinks(value));
       const current = links.find(({ owners }) => owners.length === 0)?.uid;
       assert.equal(links.length, objects.length);
       assert.equal(links.filter(({ owners }) => owners[0]?.uid === current).length, objects.length - 1);
@@ -536,7 +536,8 @@ describe('restoring Kubernetes objects', function () {
             throw new EtcdscopeError('call.timeout');
           }
           const isLast = writes.some(
-            ({ key, value = key }) => keyText(key).endsWith(`/${name}`) && linksOf(value).owners.length === owners,
+            ({ key, value = key }) =>
+              keyText(key).endsWith(`/${name}`) && readObjectLinks(value).owners.length === owners,
           );
           isAway = isLast;
           const result = await store.writeTogether(writes, options);
@@ -546,7 +547,7 @@ describe('restoring Kubernetes objects', function () {
           Object.create(store, { writeTogether: { value: writeTogether } }),
         );
         const now = async () => (await store.range(prefixRange(prefix))).keyValues;
-        const lacking = names((await now()).filter(({ value }) => linksOf(value).owners.length === 0)).filter(
+        const lacking = names((await now()).filter(({ value }) => readObjectLinks(value).owners.length === 0)).filter(
           each => !each.endsWith('/000'),
         );
         const named = new Set(names(withoutOwner.map(key => ({ key }))));
@@ -560,8 +561,8 @@ describe('restoring Kubernetes objects', function () {
         const again = await undo(store);
         assert.deepEqual([again.conflicts, again.withoutOwner], [0, undefined]);
         const [owner = assert.fail(), ...owned] = await now();
-        const { uid } = linksOf(owner.value);
-        assert.equal(owned.filter(({ value }) => linksOf(value).owners[0]?.uid === uid).length, 299);
+        const { uid } = readObjectLinks(owner.value);
+        assert.equal(owned.filter(({ value }) => readObjectLinks(value).owners[0]?.uid === uid).length, 299);
         // The garbage collector would have deleted one that names its owner earlier.
         assert.ok(owned.every(({ modRevision }) => modRevision >= owner.createRevision));
       });
@@ -633,7 +634,7 @@ describe('restoring Kubernetes objects', function () {
     const undone = await undoChanges(store, { changes: [{ change, outcome: 'done', revision }] }, { states });
     assert.deepEqual([undone.restored, undone.conflicts], [1, 0]);
     const uid = (await read('deployments/shop/web'))?.links.uid;
-    assert.notEqual(uid, linksOf(original?.value ?? edited).uid);
+    assert.notEqual(uid, readObjectLinks(original?.value ?? edited).uid);
     assert.equal((await store.get(key))?.value.length, original?.value.length);
     assert.ok(!equalBytes((await store.get(key))?.value ?? edited, edited));
   });

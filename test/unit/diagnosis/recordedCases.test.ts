@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { limitOfCopy } from '../../../src/core/keyspace/copyKeyspace';
+import { copyRequestLimit } from '../../../src/core/keyspace/copyKeyspace';
 import { makeCertificates } from '../../support/etcd/certificates';
 import { diagnoseTexts, filesOfCase, printDiagnosis, type Texts, truths } from '../../support/troubleCases';
 
@@ -40,7 +40,7 @@ describe('the diagnosis of recorded cases', () => {
   });
 
   it('blames no client for the copy that a health check reads', async () => {
-    const asCopy = (log: string) => log.replaceAll(/range_end:\S+ /g, `$&limit:${limitOfCopy} `);
+    const asCopy = (log: string) => log.replaceAll(/range_end:\S+ /g, `$&limit:${copyRequestLimit} `);
     assert.deepEqual(await idsOf(await changed('case-43', asCopy), truths['case-43']?.now), []);
   });
 

@@ -4,7 +4,7 @@ import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { advisoryTexts } from '../../../src/capabilities/health/checks/texts/consistencyTexts';
 import { advisories, advisoriesCheckedOn } from '../../../src/core/health/advisories';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
-import { type HealthFacts, known, type MemberFacts } from '../../../src/core/health/healthFacts';
+import { type HealthFacts, knownFact, type MemberFacts } from '../../../src/core/health/healthFacts';
 import type { CheckMeasures } from '../../../src/core/health/healthReport';
 import { healthFacts, memberFacts, statusFacts, three, timeout, unreachable } from '../../support/healthFacts';
 import { reportText, wording } from './reportText';
@@ -125,7 +125,7 @@ describe('the texts of the health checks', () => {
 
   it('says that the members hold equal data while the CORRUPT alarm is active, if all of them do', () => {
     const viewOf = (...changes: readonly MemberFacts[]) => {
-      const facts = { ...three(...changes), alarmList: known([{ memberId: 0n, type: 'CORRUPT' as const }]) };
+      const facts = { ...three(...changes), alarmList: knownFact([{ memberId: 0n, type: 'CORRUPT' as const }]) };
       const views = checkViews({ ...sampleResult([]), facts, report: evaluateHealth(facts) }, wording);
       return views.find(({ id }) => id === 'alarmCorrupt');
     };
@@ -175,7 +175,7 @@ describe('the texts of the health checks', () => {
       const { value } = healthFacts().kubernetes ?? {};
       assert.ok(value);
       const secrets = { count: 25, sampled: 25, plaintext: 9 };
-      const facts = healthFacts({ kubernetes: known({ ...value, secrets, hasEncrypted }) });
+      const facts = healthFacts({ kubernetes: knownFact({ ...value, secrets, hasEncrypted }) });
       const result = { ...sampleResult([]), facts, report: evaluateHealth(facts) };
       return checkViews(result, wording).find(({ id }) => id === 'secretsEncryption')?.advice.text ?? '';
     };

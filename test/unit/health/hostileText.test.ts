@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
 import { shellWord } from '../../../src/core/base/shellQuoting';
-import { known } from '../../../src/core/health/healthFacts';
+import { knownFact } from '../../../src/core/health/healthFacts';
 import type { HealthCheck } from '../../../src/core/health/healthReport';
 import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from '../../../src/report/writers/markdownText';
@@ -78,7 +78,7 @@ function resultWith(text: string) {
       sampleMember({
         name: text,
         endpoint: text,
-        status: known(sampleStatus({ version: text, errors: [text], storageVersion: text })),
+        status: knownFact(sampleStatus({ version: text, errors: [text], storageVersion: text })),
       }),
     ],
     unmatchedEndpoints: [{ url: text, isConfigured: true, isAdvertised: false }],

@@ -8,7 +8,7 @@ import {
 import { encryptionTile, recountedAudit } from '../../../src/capabilities/health/overview/savedTiles';
 import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/shared/clusterSummary';
 import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/shared/savedResults';
-import { known } from '../../../src/core/health/healthFacts';
+import { knownFact } from '../../../src/core/health/healthFacts';
 import { knowledge } from '../../support/overviewKnowledge';
 import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 
@@ -105,7 +105,7 @@ describe('the Overview', () => {
 
   it('prefers a later count of all Secrets to an audit, but not a sample', () => {
     const figureOf = (count: number) => {
-      const kubernetes = known({ secrets: { count, sampled: 3, plaintext: 3 } });
+      const kubernetes = knownFact({ secrets: { count, sampled: 3, plaintext: 3 } });
       const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
       return encryptionTile({ encryption: result('bad', 1) }, health, takenAt).figure;
     };
@@ -116,7 +116,7 @@ describe('the Overview', () => {
     const place = { id: 'a', endpoints: [] };
     const saved = (check: SavedCheck) => resultsOf(withResult([], place, 'encryption', check), place);
     const figureAfter = (plaintextSecrets: number, count = 4, at = takenAt - 5000) => {
-      const kubernetes = known({ secrets: { count, sampled: 4, plaintext: 4 } });
+      const kubernetes = knownFact({ secrets: { count, sampled: 4, plaintext: 4 } });
       const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
       const audit = { ...result('bad', 0), at, plaintextSecrets };
       return encryptionTile(saved(recountedAudit(saved(audit), health) ?? audit), undefined, takenAt).figure;
@@ -163,7 +163,7 @@ describe('the Overview', () => {
   });
 
   it('says so if nothing was ever written to the cluster', () => {
-    const status = known(sampleStatus({ header: { ...sampleStatus({}).header, revision: 1n } }));
+    const status = knownFact(sampleStatus({ header: { ...sampleStatus({}).header, revision: 1n } }));
     const checks = [sampleCheck('quorum', 'ok'), sampleCheck('secretsEncryption', 'critical')];
     const detailOf = (...members: ReturnType<typeof sampleMember>[]) =>
       viewOf({ health: sampleResult(checks, { quorum, members }) }).secondVerdict?.detail ?? assert.fail();

@@ -2,7 +2,7 @@ import type { HealthResult } from '../../../src/capabilities/health/checks/healt
 import type { MemberStatus } from '../../../src/core/etcd/memberStatus';
 import type { CheckStatus, MemberFinding } from '../../../src/core/health/checkResult';
 import { areaOfCheck } from '../../../src/core/health/checkTraits';
-import { type HealthFacts, known, type MemberFacts, notAsked } from '../../../src/core/health/healthFacts';
+import { type HealthFacts, knownFact, type MemberFacts, notAskedFact } from '../../../src/core/health/healthFacts';
 import type { CheckId, CheckMeasures, CheckOf, HealthCheck, HealthReport } from '../../../src/core/health/healthReport';
 import { worstStatus } from '../../../src/core/health/internal/checks/checkTools';
 import { defaultThresholds } from '../../../src/core/health/thresholds';
@@ -164,13 +164,13 @@ export function sampleMember(changes: Partial<MemberFacts> = {}): MemberFacts {
     isStarted: true,
     endpoints: [{ url: 'https://10.0.0.1:2379', isConfigured: true, isAdvertised: true }],
     endpoint: 'https://10.0.0.1:2379',
-    status: known(status),
+    status: knownFact(status),
     role: 'leader',
-    linearizableRead: known(1.7),
-    serializableRead: known(0.4),
+    linearizableRead: knownFact(1.7),
+    serializableRead: knownFact(0.4),
     alarms: [],
-    metrics: notAsked('notWanted'),
-    clock: notAsked('notWanted'),
+    metrics: notAskedFact('notWanted'),
+    clock: notAskedFact('notWanted'),
     ...changes,
   };
 }
@@ -189,16 +189,16 @@ export function sampleResult(checks: readonly HealthCheck[], facts: Partial<Heal
       takenAt: report.takenAt,
       durationMilliseconds: report.durationMilliseconds,
       configuredEndpoints: ['https://10.0.0.1:2379'],
-      memberList: known([]),
+      memberList: knownFact([]),
       members: [sampleMember()],
       unmatchedEndpoints: [],
       leader: 0x8e9e05c52164694dn,
       hasCredentials: false,
       hasClientCertificate: true,
-      alarmList: known([]),
-      authentication: known({ isEnabled: false }),
-      consistency: known({ revision: 124456n }),
-      compaction: known({ currentRevision: 124456n, compactRevision: 1000n }),
+      alarmList: knownFact([]),
+      authentication: knownFact({ isEnabled: false }),
+      consistency: knownFact({ revision: 124456n }),
+      compaction: knownFact({ currentRevision: 124456n, compactRevision: 1000n }),
       ...facts,
     },
   };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { isPartlySwapped } from '../../../src/core/repair/abandonRepair';
+import { isPartlyRestored } from '../../../src/core/repair/abandonRepair';
 import { converge } from '../../../src/core/repair/converge';
-import { isOpen } from '../../../src/core/repair/earlierRepair';
+import { isRepairUnfinished } from '../../../src/core/repair/earlierRepair';
 import {
   type Decisions,
   followAdvice,
@@ -154,7 +154,7 @@ class Operator {
     const { earlier } = model.observe();
     this.wasInterrupted = true;
     model.onStep = () => undefined;
-    if (!earlier || !isOpen(earlier)) {
+    if (!earlier || !isRepairUnfinished(earlier)) {
       return;
     }
     if (this.afterInterruption === 'undo' && earlier.state === 'reversible') {
@@ -167,7 +167,7 @@ class Operator {
       restoredData,
       hasOldData: formerData !== undefined,
     }));
-    if (this.afterInterruption === 'abandon' && !isPartlySwapped(changes)) {
+    if (this.afterInterruption === 'abandon' && !isPartlyRestored(changes)) {
       model.journals.clear();
       // It says how to start each member that has data.
       for (const member of model.members.filter(each => each.isParked && each.data !== 'none')) {

@@ -102,7 +102,7 @@ const loadedOnFirstUse = {
     'src/vscode/shared/connections/snapshot/openFileConnection',
   ],
   'the start of a command': [
-    'src/capabilities/laterSubjects',
+    'src/capabilities/heavySubjects',
     'src/capabilities/search/shared/resolveName',
     'src/cli/program',
     'src/report/errors/plainSentence',

@@ -6,7 +6,7 @@ import { collectMembers } from '../../../core/health/collectMembers';
 import { settleAsFact } from '../../../core/health/healthFacts';
 import type { BackupChain } from '../../../core/snapshot/rebuildAccount';
 import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
-import { findRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
+import { findDatabaseRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import { readConfiguration, readKeyFile } from '../../encryption/shared/readConfiguration';
 import { namespaceKeys } from '../../knownRegistries';
@@ -137,11 +137,11 @@ async function judgeKeyCount(
 }
 
 function judgeRelease(description: SnapshotDescription, { cluster }: Expectations): Judgment {
-  const release = findRelease(description);
+  const release = findDatabaseRelease(description);
   if (release === undefined) {
     return { level: 'unknown', sentence: l10n.t('The file does not record its release of etcd.') };
   }
-  const running = typeof cluster === 'object' && findRelease({ clusterVersion: cluster.version });
+  const running = typeof cluster === 'object' && findDatabaseRelease({ clusterVersion: cluster.version });
   return running && isOlderRelease(running, release)
     ? {
         level: 'warning',

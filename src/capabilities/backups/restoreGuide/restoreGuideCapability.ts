@@ -6,14 +6,14 @@ import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { settleAsFact } from '../../../core/health/healthFacts';
-import { hasAlarm, highestOf } from '../../../core/health/quorum';
+import { hasAlarm, highestInStatuses } from '../../../core/health/quorum';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { systems } from '../../../core/nodes/nodeSetup';
 import { findMemberFiles } from '../../../core/snapshot/findDatabase';
 import { isCertain } from '../../../core/snapshot/rebuildAccount';
 import { type RebuildSource, rebuildSnapshot } from '../../../core/snapshot/rebuildSnapshot';
 import type { JobOptions } from '../../../core/snapshot/runJob';
-import { findRelease } from '../../../core/snapshot/snapshotDescription';
+import { findDatabaseRelease } from '../../../core/snapshot/snapshotDescription';
 import { readFormat } from '../../../core/snapshot/unpacking';
 import { type Capability, field, inputOf, required } from '../../capability';
 import { readConfiguration } from '../../encryption/shared/readConfiguration';
@@ -179,7 +179,7 @@ async function examineCluster(
   const isOther = await settleAsFact(areDifferentClusters(snapshot, cluster));
   return {
     name: configuration.name,
-    revision: highestOf(facts.members, ({ header }) => header.revision),
+    revision: highestInStatuses(facts.members, ({ header }) => header.revision),
     hasQuorum: facts.quorum?.isProven ?? false,
     hasDifferentData: hasAlarm(facts, 'CORRUPT'),
     isOther: isOther.value === true,
@@ -192,7 +192,7 @@ async function examineCluster(
       isLearner,
     })),
     release: facts.members
-      .flatMap(({ status }) => findRelease({ clusterVersion: status.value?.version }) ?? [])
+      .flatMap(({ status }) => findDatabaseRelease({ clusterVersion: status.value?.version }) ?? [])
       .sort()[0],
   };
 }

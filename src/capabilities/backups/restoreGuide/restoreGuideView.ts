@@ -3,7 +3,7 @@ import { presentItems } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellQuoting';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { hostOf } from '../../../core/nodes/urlParts';
-import { findRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
+import { findDatabaseRelease, isOlderRelease } from '../../../core/snapshot/snapshotDescription';
 import { about } from '../../../report/buttons';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
 import { untriedText } from '../../../report/printSteps';
@@ -74,7 +74,7 @@ function repairSection(plan: ClusterRestoreGuide): ReportSection {
 function needsSection(plan: ClusterRestoreGuide): ReportSection {
   const { system, description, cluster, keyNames = [], hasKubernetes } = plan;
   const { isPlainEtcd, storesEncryptionKeys } = distributionOf(plan);
-  const release = findRelease(description);
+  const release = findDatabaseRelease(description);
   const restored = chooseMembers(plan);
   const omitted = (cluster?.members ?? description.members).filter(member => !restored.includes(member));
   const listed = (names: readonly string[]) => firstNames(names.map(nameText), maxNamed);
@@ -118,7 +118,7 @@ function obstacleVerdict({
   cluster,
   missingKeys = [],
 }: ClusterRestoreGuide): ReportView['verdict'] | undefined {
-  const release = findRelease(description);
+  const release = findDatabaseRelease(description);
   if (release && cluster?.release && isOlderRelease(cluster.release, release)) {
     return {
       level: 'bad',

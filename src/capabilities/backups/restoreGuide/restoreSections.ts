@@ -7,7 +7,7 @@ import { assumeSetup, distributionOf } from '../../../core/nodes/distributions';
 import { type NodeStep, nameRun } from '../../../core/nodes/nodeStep';
 import { chooseRevision, type Restore, type RestorePhase, restorePhases } from '../../../core/nodes/planRestore';
 import { hostOf } from '../../../core/nodes/urlParts';
-import { findRelease, type SnapshotMember } from '../../../core/snapshot/snapshotDescription';
+import { findDatabaseRelease, type SnapshotMember } from '../../../core/snapshot/snapshotDescription';
 import { printPhases } from '../../../report/printSteps';
 import { prose, type ReportSection } from '../../../report/reportView';
 import type { ClusterRestoreGuide } from './clusterRestoreGuide';
@@ -28,7 +28,7 @@ export function restoreSections(guide: ClusterRestoreGuide): readonly ReportSect
     nodes,
     apiServers: hasKubernetes || !distribution.isPlainEtcd ? nodes : [],
     file,
-    needs: { bytes, release: findRelease(description), keyNames },
+    needs: { bytes, release: findDatabaseRelease(description), keyNames },
     bump: isRebuilt ? undefined : bump,
     minRevision,
   });
@@ -57,7 +57,7 @@ export function restoreSections(guide: ClusterRestoreGuide): readonly ReportSect
 /** Only etcdutl raises the revision, and etcd 3.4 has none. Alarms and a downgrade would be restored too. */
 function isUsableAsItIs({ system, isPlainFile, description }: ClusterRestoreGuide): boolean {
   const { digest, alarms, downgradeTarget } = description;
-  const hasEtcdutl = distributionOf({ system }).raisesRevision && findRelease(description) !== '3.4';
+  const hasEtcdutl = distributionOf({ system }).raisesRevision && findDatabaseRelease(description) !== '3.4';
   return hasEtcdutl && isPlainFile && digest === 'right' && alarms.length === 0 && downgradeTarget === undefined;
 }
 

@@ -7,7 +7,7 @@ import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { findRegistries } from '../../../core/health/findRegistries';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { conditionOf, hasSharedEndpoint, needsOwnHost } from '../../../core/health/quorum';
+import { hasSharedEndpoint, judgeClusterCondition, needsSshToItsNode } from '../../../core/health/quorum';
 import { type SaveProgress, saveSnapshot } from '../../../core/operations/saveSnapshot';
 import { type SnapshotSource, snapshotSources, sourceName } from '../../../core/operations/snapshotSources';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';
@@ -50,7 +50,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
     }
     const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts, named));
     if (!member) {
-      const reason = needsOwnHost(memberNamed(facts, named ?? '')) ? 'memberOnOwnNode' : 'silentMember';
+      const reason = needsSshToItsNode(memberNamed(facts, named ?? '')) ? 'memberOnOwnNode' : 'silentMember';
       throw new EtcdscopeError('operation.badInput', { reason, member: nameText(named ?? '') });
     }
     const onProgress = ({ share }: { readonly share: number }) => progress?.(share);
@@ -127,7 +127,7 @@ export async function saveAndAudit(
   return {
     saved,
     audit,
-    isQuorumLost: conditionOf(facts).outage !== undefined,
+    isQuorumLost: judgeClusterCondition(facts).outage !== undefined,
     differingSource: facts.revisionGap && sourceName(member),
   };
 }

@@ -5,7 +5,7 @@ import { prefixRange } from '../../../core/base/keyRange';
 import type { ShapeType } from '../../../core/base/shape';
 import { findRegistries } from '../../../core/health/findRegistries';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
@@ -79,7 +79,7 @@ export async function imageOfEtcd(
     ...prefixRange(bytesFromText(`${registry}/pods/kube-system/etcd-`)),
     limit: maxPods,
   }));
-  const results = await readTogether(reader, ranges, { signal });
+  const results = await readRangesInBatches(reader, ranges, { signal });
   const pods = results.flatMap(({ keyValues }) => keyValues);
   const images = new Set(pods.flatMap(({ key, value }) => imagesOfEtcd(decodeValue(key, value))));
   // If the images differ, one of the Pods can be forged, so none is trusted.

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellQuoting';
-import { visible } from '../../../core/base/visibleText';
+import { visibleText } from '../../../core/base/visibleText';
 import { findServerFolder } from '../../../core/nodes/nodePaths';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText } from '../../../report/messageText';
@@ -279,7 +279,7 @@ function copyToken(): readonly string[] {
 
 /** Returns lines of comments, for a shell, systemd and YAML. Characters that could end the line are replaced. */
 export function comment(text: string, indent = 0): readonly string[] {
-  const wrapped = visible(text).match(/\S.{0,95}(?= |$)|\S+/g) ?? [];
+  const wrapped = visibleText(text).match(/\S.{0,95}(?= |$)|\S+/g) ?? [];
   return wrapped.map(line => `${' '.repeat(indent)}# ${line}`);
 }
 

@@ -7,7 +7,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { throwIfUnexpected } from '../../../core/base/errors';
-import { findTime } from '../../../core/snapshot/backupRows';
+import { estimateBackupTime } from '../../../core/snapshot/backupRows';
 import { durationText, shortened } from '../../../report/messageText';
 import { timeOfRevision } from '../../revisionTimes';
 import type { SnapshotSource } from '../../source';
@@ -31,7 +31,7 @@ async function describeAge(
   const path = configuration.file?.path ?? file.path;
   const ofContent = (await timeOfRevision(reader, file.revision, { signal }))?.from;
   const modifiedAt = (await stat(path).catch(() => undefined))?.mtimeMs;
-  const time = ofContent ?? findTime({ name: basename(path), modifiedAt });
+  const time = ofContent ?? estimateBackupTime({ name: basename(path), modifiedAt });
   if (time === undefined) {
     return l10n.t('Its age is unknown.');
   }

@@ -6,15 +6,15 @@ import { nodeFolder } from '../../../core/nodes/nodePaths';
 import type { NodeShell } from '../../../core/nodes/nodeShell';
 import {
   closeJournal,
-  isPartlySwapped,
+  isPartlyRestored,
   type NodeChanges,
-  readChanges,
+  readNodeChanges,
   startApiServer,
 } from '../../../core/repair/abandonRepair';
-import { isOpen } from '../../../core/repair/earlierRepair';
+import { isRepairUnfinished } from '../../../core/repair/earlierRepair';
 import { isSamePeer, labelPeer } from '../../../core/repair/observedCluster';
 import { listNodes } from '../../../core/repair/repairPlan';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import { type RepairRefusal, refuseRepair } from '../../../core/repair/repairRefusal';
 import { withLocks } from '../../../core/repair/runRepair';
 import { shortened } from '../../../report/messageText';
 import type { LongOutcome } from '../../longChange';
@@ -37,33 +37,33 @@ export async function planAbandoning(
   if (obstacle) {
     return obstacle;
   }
-  if (!isOpen(earlier) && doubt?.reason !== 'journal') {
-    return refuse('nothingToAbandon');
+  if (!isRepairUnfinished(earlier) && doubt?.reason !== 'journal') {
+    return refuseRepair('nothingToAbandon');
   }
   // A node that was not named would keep the journal, and can have swapped its data.
-  const planned = earlier && isOpen(earlier) ? [...listNodes(earlier.plan).values()] : [];
+  const planned = earlier && isRepairUnfinished(earlier) ? [...listNodes(earlier.plan).values()] : [];
   const missing = planned.filter(
     node =>
       !gone.includes(node.host) && !machines.some(each => each.node.host === node.host || isSamePeer(each.node, node)),
   );
   if (missing.length > 0) {
-    return refuse('otherNodes', ...missing.map(({ host }) => host));
+    return refuseRepair('otherNodes', ...missing.map(({ host }) => host));
   }
   const changes: NodeChanges[] = [];
   for (const { node } of machines) {
-    changes.push(await readChanges(node, findRun(survey), await openShell(node.host)));
+    changes.push(await readNodeChanges(node, findRun(survey), await openShell(node.host)));
   }
-  return isPartlySwapped(changes) ? refuse('partlySwapped') : changes;
+  return isPartlyRestored(changes) ? refuseRepair('partlySwapped') : changes;
 }
 
 function findRun({ cluster: { earlier } }: Survey): string {
-  return earlier && isOpen(earlier) ? earlier.plan.run : 'unknown';
+  return earlier && isRepairUnfinished(earlier) ? earlier.plan.run : 'unknown';
 }
 
 export function describeAbandoning(survey: Survey, changes: readonly NodeChanges[]): PlanText {
   const run = findRun(survey);
   const { earlier } = survey.cluster;
-  const done = earlier && isOpen(earlier) ? earlier.plan.final.slice(0, earlier.finalStepsDone) : [];
+  const done = earlier && isRepairUnfinished(earlier) ? earlier.plan.final.slice(0, earlier.finalStepsDone) : [];
   const removed = done.flatMap(step => (step.kind === 'removeMember' ? (step.goneName ?? labelPeer(step.node)) : []));
   const lines = [
     ...removed.map(name => l10n.t('The former member {0} is removed from the cluster.', shortened(name))),

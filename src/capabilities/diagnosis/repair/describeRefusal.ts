@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellQuoting';
-import { stoppedManifests } from '../../../core/nodes/kubeadmLayout';
+import { stoppedManifestsFolder } from '../../../core/nodes/kubeadmLayout';
 import { startApiServer } from '../../../core/repair/abandonRepair';
 import { hasState, labelPeer } from '../../../core/repair/observedCluster';
 import type { RepairRefusal } from '../../../core/repair/repairRefusal';
@@ -47,7 +47,7 @@ export function describeRefusal(
         l10n.t(
           'If {0} is the right one, put it where a repair finds it, which starts nothing, and try again: {1}',
           subject,
-          `mkdir -p ${stoppedManifests} && mv -n ${shellWord(subject)} ${stoppedManifests}/etcd.yaml`,
+          `mkdir -p ${stoppedManifestsFolder} && mv -n ${shellWord(subject)} ${stoppedManifestsFolder}/etcd.yaml`,
         ),
       ];
     case 'owner':

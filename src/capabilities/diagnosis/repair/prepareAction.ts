@@ -18,7 +18,7 @@ import {
   type ObservedCluster,
 } from '../../../core/repair/observedCluster';
 import { addUnseenMembers, planAction, planNewCluster } from '../../../core/repair/planRepair';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import { type RepairRefusal, refuseRepair } from '../../../core/repair/repairRefusal';
 import {
   beginRun,
   continueRun,
@@ -63,7 +63,7 @@ export async function prepareAction(
     return prepared;
   }
   if (!canCarryOut(prepared.run.plan)) {
-    return refuse('byHand');
+    return refuseRepair('byHand');
   }
   const checked = await checkGone(session, prepared.run, given.gone);
   return 'reason' in checked ? checked : { ...prepared, ...checked };
@@ -140,7 +140,7 @@ async function checkGone(
   const answers = await Promise.all(gone.map(ask));
   const answering = gone.filter((_, index) => answers[index] === 'answers');
   if (answering.length > 0) {
-    return refuse('notGone', ...answering.map(labelPeer));
+    return refuseRepair('notGone', ...answering.map(labelPeer));
   }
   return { notAsked: gone.filter((_, index) => answers[index] === 'notAsked') };
 }

@@ -15,7 +15,7 @@ import { hasSurvivingFiles } from '../../../core/repair/nextAction';
 import { findApiServers } from '../../../core/repair/observeCluster';
 import { hasState, isOnNode, listHosts, type ObservedMember } from '../../../core/repair/observedCluster';
 import type { PreparedData } from '../../../core/repair/planRepair';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import { type RepairRefusal, refuseRepair } from '../../../core/repair/repairRefusal';
 import { isCertain, type RebuildAccount } from '../../../core/snapshot/rebuildAccount';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuildSnapshot';
 import type { ReportFinding } from '../../../report/reportView';
@@ -45,13 +45,13 @@ export async function prepareBackup(
   return access.withSurvivingFiles([path], signal, async survivingFiles => {
     const [fault] = await listFaults(survivingFiles.sources, signal);
     if (fault) {
-      return { ...refuse('unusableBackup', path), subject: fault };
+      return { ...refuseRepair('unusableBackup', path), subject: fault };
     }
     const account = await rebuildSnapshot(survivingFiles.sources, { signal });
     // A data directory has only this judgment.
     const isCorrupted = account.databases.some(({ digest, isCorrupted }) => digest === 'wrong' || isCorrupted);
     return isCorrupted
-      ? refuse('unusableBackup', path)
+      ? refuseRepair('unusableBackup', path)
       : writeData(session, survey, survivingFiles, account, (await stat(path)).mtimeMs);
   });
 }
@@ -78,7 +78,7 @@ export async function prepareSurvivors(
     }
   }
   if (sources.size === 0) {
-    return refuse('noData', ...listHosts(members));
+    return refuseRepair('noData', ...listHosts(members));
   }
   const copied = survey.machines.filter(({ node }) => [...sources.values()].includes(node.host));
   const writtenAt = Math.max(...copied.map(({ profile }) => profile.writtenAt ?? profile.probedAt));
@@ -142,7 +142,7 @@ async function writeData(
     const content = await inspectBackup(snapshot, signal);
     const { hasKubernetes, samples } = content;
     if (account.keys.total === 0 || (apiServers.length > 0 && !hasKubernetes)) {
-      return refuse('noData', ...names);
+      return refuseRepair('noData', ...names);
     }
     const { sections } = rebuildView({
       ...account,
@@ -200,7 +200,7 @@ async function checkEncryptionKeys(
     const configuration = read.isSuccess ? parseIfRequired(read.output, samples) : undefined;
     const missing = configuration ? await findMissingKeys(samples, configuration) : samples.keyNames;
     if (missing.length > 0) {
-      return { ...refuse('missingKeys', ...missing), subject: node.host };
+      return { ...refuseRepair('missingKeys', ...missing), subject: node.host };
     }
   }
   return undefined;

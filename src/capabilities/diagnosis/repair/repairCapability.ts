@@ -3,9 +3,9 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { ShapeType } from '../../../core/base/shape';
 import { isAboutSpeed } from '../../../core/diagnosis/finding';
-import { listIncomparable } from '../../../core/diagnosis/membership';
+import { listIncomparableMembers } from '../../../core/diagnosis/membership';
 import { planCourse, predictEffect } from '../../../core/repair/nextAction';
-import { type RepairRefusal, refuse } from '../../../core/repair/repairRefusal';
+import { type RepairRefusal, refuseRepair } from '../../../core/repair/repairRefusal';
 import { continueRun, type RepairRun, selectSteps } from '../../../core/repair/runRepair';
 import { describeDoubt } from '../../../report/protectionTexts';
 import type { ReportView } from '../../../report/reportView';
@@ -82,7 +82,7 @@ async function plan(
   request: RepairRequest,
 ): Promise<RepairChange | RepairRefusal> {
   if ([request.undo, request.abandon, request.from !== undefined].filter(Boolean).length > 1) {
-    return refuse('conflict');
+    return refuseRepair('conflict');
   }
   if (request.abandon) {
     return offerAbandoning(session, survey, request);
@@ -151,14 +151,14 @@ async function offerRepair(
     if (end !== 'healthy') {
       return end;
     }
-    const incomparable = listIncomparable(survey.diagnosis.cluster);
+    const incomparable = listIncomparableMembers(survey.diagnosis.cluster);
     if (incomparable.length > 0) {
-      return refuse('incomparable', ...incomparable.map(({ name }) => name));
+      return refuseRepair('incomparable', ...incomparable.map(({ name }) => name));
     }
     if (isSettled(survey)) {
       return withoutSteps(access, healthyView(survey, request));
     }
-    return refuse(survey.diagnosis.causes.every(isAboutSpeed) ? 'kubectl' : 'byHand');
+    return refuseRepair(survey.diagnosis.causes.every(isAboutSpeed) ? 'kubectl' : 'byHand');
   }
   if (first.freeing && !first.freeing.apply) {
     const { verdict, sections } = first.freeing.view();
@@ -191,14 +191,14 @@ async function offerUndo(
     return obstacle;
   }
   if (!earlier || earlier.state === 'undone') {
-    return refuse('nothingToUndo');
+    return refuseRepair('nothingToUndo');
   }
   if (earlier.state !== 'reversible' && earlier.state !== 'undo') {
-    return refuse('tooLate');
+    return refuseRepair('tooLate');
   }
   const missing = earlier.missing.filter(host => !gone.includes(host));
   if (missing.length > 0) {
-    return refuse('otherNodes', ...missing);
+    return refuseRepair('otherNodes', ...missing);
   }
   const steps = selectSteps(earlier.plan, ['undo']).filter(({ step }) => earlier.hosts.has(step.node.host));
   const run = continueRun(earlier, steps, survey.journals);
@@ -243,7 +243,7 @@ async function offer({ access }: NodeSession, survey: Survey, offered: Offer): P
   const { question, confirmLabel, textForLoss, runs, effects = [] } = offered;
   const { marks, doubt } = await findProtection(access, survey);
   if (marks?.readOnly) {
-    return refuse('readOnly', marks.protectedBy ?? '');
+    return refuseRepair('readOnly', marks.protectedBy ?? '');
   }
   const plannedAt = Date.now();
   // A broken cluster often cannot list its members, so a person may continue even if it can be read-only.

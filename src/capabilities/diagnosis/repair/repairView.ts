@@ -3,13 +3,13 @@
 import * as l10n from '@vscode/l10n';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { lossesOfData } from '../../../core/diagnosis/finding';
-import { areCompared } from '../../../core/diagnosis/membership';
+import { areHashesCompared } from '../../../core/diagnosis/membership';
 import { distributionOf } from '../../../core/nodes/distributions';
 import { nodeFolder } from '../../../core/nodes/nodePaths';
 import { addressOf } from '../../../core/nodes/urlParts';
 import { followAdvice, type RepairAction } from '../../../core/repair/nextAction';
 import {
-  findNamed,
+  findNamedMembers,
   hasState,
   isOnNode,
   isSamePeer,
@@ -62,7 +62,7 @@ export function healthyView(
   { machines, diagnosis, cluster }: Survey,
   request: RepairRequest,
 ): Pick<ReportView, 'verdict' | 'sections'> {
-  const isCompared = areCompared(diagnosis.cluster, [...diagnosis.states.keys()]);
+  const isCompared = areHashesCompared(diagnosis.cluster, [...diagnosis.states.keys()]);
   const detail = [
     isCompared
       ? l10n.t('All members serve the same data, without alarms.')
@@ -92,7 +92,7 @@ export function healthyView(
 
 /** The same command must work again after it has removed a member, so such a word is no error. */
 function listUnusedWords({ cluster }: Pick<Survey, 'cluster'>, { gone, replace }: RepairRequest): Lines {
-  const unused = [...gone, ...replace].filter(word => findNamed(cluster, [word]).length === 0);
+  const unused = [...gone, ...replace].filter(word => findNamedMembers(cluster, [word]).length === 0);
   const sound = replace.filter(word => namesServingMember(cluster, word));
   return [
     unused.length > 0 && cluster.clusterId !== undefined && l10n.t('There is no member {0}.', listNames(unused)),
@@ -101,7 +101,7 @@ function listUnusedWords({ cluster }: Pick<Survey, 'cluster'>, { gone, replace }
 }
 
 function namesServingMember(cluster: ObservedCluster, word: string): boolean {
-  const named = findNamed(cluster, [word]);
+  const named = findNamedMembers(cluster, [word]);
   return named.length > 0 && named.every(member => hasState(member, 'serving'));
 }
 

@@ -4,12 +4,12 @@ import * as l10n from '@vscode/l10n';
 import { getOrCreate } from '../../../core/base/collections';
 import type { Diagnosis } from '../../../core/diagnosis/diagnose';
 import { hasObstacle, lossesOfData } from '../../../core/diagnosis/finding';
-import type { Member } from '../../../core/diagnosis/knownMember';
+import type { KnownMember } from '../../../core/diagnosis/knownMember';
 import { peerUrlOf } from '../../../core/diagnosis/knownMember';
 import { lockFile, lockSeconds } from '../../../core/nodes/nodePaths';
 import type { Peer } from '../../../core/nodes/nodeSetup';
 import type { NodeShell } from '../../../core/nodes/nodeShell';
-import { isOpen } from '../../../core/repair/earlierRepair';
+import { isRepairUnfinished } from '../../../core/repair/earlierRepair';
 import { addKubernetesFacts, listMachines, type Machine } from '../../../core/repair/machines';
 import { hasSurvivingFiles } from '../../../core/repair/nextAction';
 import { observeCluster } from '../../../core/repair/observeCluster';
@@ -66,7 +66,7 @@ export async function surveyNodes(session: NodeSession, gone: readonly string[])
   const journals = new Map(machines.map(({ node, profile }) => [node.host, profile.journal?.content ?? '']));
   const cluster = observeCluster(diagnosis, machines);
   // The members of an interrupted repair are stopped on purpose.
-  if (cluster.gap || cluster.doubt || isOpen(cluster.earlier)) {
+  if (cluster.gap || cluster.doubt || isRepairUnfinished(cluster.earlier)) {
     return { diagnosis, machines, journals, cluster };
   }
   const corrupted = await findCorrupted(session, diagnosis, machines);
@@ -113,8 +113,8 @@ async function findCorrupted(
   { access, signal, announce }: NodeSession,
   { states, causes }: Diagnosis,
   machines: readonly Machine[],
-): Promise<readonly Member[]> {
-  const corrupted: Member[] = [];
+): Promise<readonly KnownMember[]> {
+  const corrupted: KnownMember[] = [];
   for (const { member, node } of machines) {
     if (member && states.get(member)?.kind === 'stopped' && !hasObstacle(causes, member)) {
       announce(l10n.t('Checking a copy of the data of {0}…', shortened(node.host)));

@@ -11,7 +11,7 @@ import {
 import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/encryptionPolicy';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { settleAsFact } from '../../../core/health/healthFacts';
-import { needsOwnHost } from '../../../core/health/quorum';
+import { needsSshToItsNode } from '../../../core/health/quorum';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -168,7 +168,7 @@ async function readMemberAddresses({ store }: Source, signal?: AbortSignal): Pro
   }
   const { members = [], leader } = (await settleAsFact(collectMembers(store, { isBrief: true, signal }))).value ?? {};
   return members
-    .filter(member => !member.isLearner && !needsOwnHost(member))
+    .filter(member => !member.isLearner && !needsSshToItsNode(member))
     .toSorted((a, b) => Number(a.id === leader) - Number(b.id === leader))
     .flatMap(
       ({ endpoint, endpoints, clientUrls }) =>

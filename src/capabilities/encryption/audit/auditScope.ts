@@ -2,7 +2,7 @@
 
 import { posix } from 'node:path';
 import { equalBytes } from '../../../core/base/bytes';
-import { wasReadWhole } from '../../../core/encryption/auditReport';
+import { wasFullyAudited } from '../../../core/encryption/auditReport';
 import { type EncryptionConfiguration, listEncryptedNames } from '../../../core/encryption/encryptionConfiguration';
 import type { EncryptionPolicy } from '../../../core/encryption/encryptionPolicy';
 import { policyPrefixes } from '../../../core/encryption/encryptionPolicy';
@@ -62,7 +62,7 @@ export async function includeEncryptedResources(
 ): Promise<AuditRequest> {
   const { prefixes, registries = { found: registryPrefixes, isComplete: true } } = request;
   const scope = { prefixes, registries: new Set(registries.found), isComplete: true };
-  const missing = listEncryptedNames(configuration).filter(name => !wasReadWhole(name, scope));
+  const missing = listEncryptedNames(configuration).filter(name => !wasFullyAudited(name, scope));
   if (missing.length === 0) {
     return request;
   }
@@ -74,7 +74,7 @@ export async function includeEncryptedResources(
 /** Returns the policy for a connection that has none. It does not apply if the user has chosen other resources. */
 export function defaultPolicy({ prefixes, registries }: AuditRequest): EncryptionPolicy | undefined {
   const scope = { prefixes, registries: new Set(registries?.found ?? registryPrefixes), isComplete: true };
-  return scope.registries.size === 0 || wasReadWhole('secrets', scope) ? secretsPolicy : undefined;
+  return scope.registries.size === 0 || wasFullyAudited('secrets', scope) ? secretsPolicy : undefined;
 }
 
 /** Cleans the prefixes as API servers do (k8s.io/apiserver, pkg/storage/etcd3/store.go). */

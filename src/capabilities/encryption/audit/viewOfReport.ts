@@ -1,6 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { getOrCreate, presentItems } from '../../../core/base/collections';
-import { type AuditReport, others, type ProviderCount, type ResourceAudit } from '../../../core/encryption/auditReport';
+import {
+  type AuditReport,
+  otherEntriesName,
+  type ProviderCount,
+  type ResourceAudit,
+} from '../../../core/encryption/auditReport';
 import { numberText, shortened } from '../../../report/messageText';
 import { atRestText, encryptedState, plaintext } from './atRestState';
 import { type VerdictContext, verdictText } from './auditVerdict';
@@ -98,7 +103,9 @@ function describeProvider(
   }
   return {
     label:
-      count.provider === others ? l10n.t('other keys') : shortened(atRestText(count)) || l10n.t('unreadable envelope'),
+      count.provider === otherEntriesName
+        ? l10n.t('other keys')
+        : shortened(atRestText(count)) || l10n.t('unreadable envelope'),
     state: encryptedState(hasConfiguration && canDecrypt(count)),
   };
 }

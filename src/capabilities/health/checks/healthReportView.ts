@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { groupBy, presentItems } from '../../../core/base/collections';
 import { alwaysThreatensService } from '../../../core/health/checkTraits';
 import { hasUnhealthyMember } from '../../../core/health/judgeMembers';
-import { conditionOf } from '../../../core/health/quorum';
+import { judgeClusterCondition } from '../../../core/health/quorum';
 import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
 import { problemText } from '../../../report/errors/problemText';
@@ -77,7 +77,7 @@ export function healthPage(outcome: HealthOutcome, options: ReportOptions): Repo
   }
   const judge = (verdict: Verdict) => (options.outdated ? unconfirmed(verdict) : verdict);
   // During an outage, the findings are expanded, so that the remedy is visible without a click.
-  const isBrief = !conditionOf(outcome.facts).outage;
+  const isBrief = !judgeClusterCondition(outcome.facts).outage;
   return {
     ...view,
     verdict: judge(view.verdict),

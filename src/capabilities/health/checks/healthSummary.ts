@@ -1,5 +1,5 @@
 import { presentItems } from '../../../core/base/collections';
-import { visible } from '../../../core/base/visibleText';
+import { visibleText } from '../../../core/base/visibleText';
 import { countStatuses } from '../../../core/health/evaluateHealth';
 import { problemText } from '../../../report/errors/problemText';
 import { firstTexts } from '../../../report/messageText';
@@ -13,7 +13,7 @@ const maxFindings = 8;
 /** Returns a summary of the check in a few lines of plain text, for people who do not have access to the report. */
 export function healthSummary(outcome: HealthOutcome, wording: Wording): string {
   const lines = outcome.kind === 'examined' ? examinedLines(outcome, wording) : unreachedLines(outcome, wording);
-  return `${lines.map(visible).join('\n')}\n`;
+  return `${lines.map(visibleText).join('\n')}\n`;
 }
 
 function unreachedLines({ configuration, error, takenAt }: Unreached, wording: Wording): readonly string[] {

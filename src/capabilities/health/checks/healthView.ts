@@ -5,10 +5,10 @@ import { usesPowerShell } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellQuoting';
 import type { Allowance, CheckStatus, Limit, MemberFinding } from '../../../core/health/checkResult';
 import { compareUrgency, isThreatToService } from '../../../core/health/checkTraits';
-import { type HealthFacts, type MemberFacts, notAsked } from '../../../core/health/healthFacts';
+import { type HealthFacts, type MemberFacts, notAskedFact } from '../../../core/health/healthFacts';
 import type { CheckId, CheckOf, HealthCheck } from '../../../core/health/healthReport';
 import { findOutvoted } from '../../../core/health/judgeMembers';
-import { needsOwnHost } from '../../../core/health/quorum';
+import { needsSshToItsNode } from '../../../core/health/quorum';
 import { spaceUses } from '../../../core/health/spaceUses';
 import { sshHosts, wayText } from '../../../report/connectionConfiguration';
 import type { KnownConnections } from '../../../report/errors/knownConnections';
@@ -109,7 +109,7 @@ function explainProblem(
     return rootOnlyText();
   }
   return cause || !isAnyReachable
-    ? problemText(cause ?? notAsked('memberUnreachable').problem, wording).sentence
+    ? problemText(cause ?? notAskedFact('memberUnreachable').problem, wording).sentence
     : undefined;
 }
 
@@ -189,7 +189,7 @@ function addressOf({ members }: HealthFacts, memberId: string): string {
 /** Returns an address of each member. If the members are unknown, those of the connection. */
 function addressesOf(configured: readonly string[], facts: HealthFacts): readonly string[] {
   const known = facts.members
-    .filter(member => !needsOwnHost(member))
+    .filter(member => !needsSshToItsNode(member))
     .map(({ id }) => addressOf(facts, id.toString(16)))
     .filter(address => address !== '');
   return known.length > 0 ? known : configured;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberSpace';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
 import { buildTable, type TableColumn } from '../../../report/buildTable';
 import { problemText } from '../../../report/errors/problemText';
 import { bytesText, numberText, textLanguage } from '../../../report/messageText';
@@ -129,7 +129,7 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
 }
 
 function quotaOf(member: MemberFacts): string | undefined {
-  const { quota, quotaSource } = spaceOf(member);
+  const { quota, quotaSource } = memberSpaceOf(member);
   return quota && quotaSource === 'reported' ? bytesText(quota) : undefined;
 }
 

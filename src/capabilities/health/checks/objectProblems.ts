@@ -6,9 +6,9 @@ import { Deadline } from '../../../core/health/deadline';
 import {
   type Fact,
   type HealthFacts,
-  known,
+  knownFact,
   mapFact,
-  notAsked,
+  notAskedFact,
   type ObjectProblems,
   settleAsFact,
 } from '../../../core/health/healthFacts';
@@ -42,7 +42,7 @@ export async function findObjectProblems(
   }
   const { resources, prefixes } = kubernetes.value;
   if (resources.reduce((sum, { estimatedBytes }) => sum + estimatedBytes, 0) > maxBytes) {
-    return notAsked('tooManyObjects');
+    return notAskedFact('tooManyObjects');
   }
   const options = { registries: prefixes.map(prefix => prefix.slice(0, -1)), time: Date.now(), decrypt };
   const { total } = new Deadline(maxMilliseconds, {
@@ -71,7 +71,7 @@ export async function findObjectProblems(
           ...new Set([...apis.map(({ name }) => name), ...waiting.flatMap(({ cause }) => cause || []), ...finalizers]),
         ].join(', '),
       }));
-    return known({
+    return knownFact({
       undecodable: [...objectsWith('corrupted'), ...objectsWith('versionGone')],
       undecryptable: objectsWith('undecryptable'),
       sharedAddresses: objectsWith('sharedAddress'),

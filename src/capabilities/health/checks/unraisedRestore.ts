@@ -1,10 +1,10 @@
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectFacts } from '../../../core/health/collectFacts';
-import { restoredRevision } from '../../../core/health/restoredRevisionCheck';
+import { restoredRevisionCheck } from '../../../core/health/restoredRevisionCheck';
 import { defaultThresholds } from '../../../core/health/thresholds';
 
 /** Returns true if the health check would find a restore that has not raised the revision. It skips the slow checks. */
 export async function hasUnraisedRestore(store: EtcdReader, signal: AbortSignal | undefined): Promise<boolean> {
   const facts = await collectFacts(store, { signal, isLight: true, skipsHandshakes: true });
-  return restoredRevision.evaluate(facts, defaultThresholds) !== undefined;
+  return restoredRevisionCheck.evaluate(facts, defaultThresholds) !== undefined;
 }

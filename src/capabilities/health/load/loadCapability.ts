@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../../core/base/errors';
 import { count, type Shape, type ShapeType } from '../../../core/base/shape';
-import { beginLoad } from '../../../core/health/measureLoad';
+import { startMeasuringLoad } from '../../../core/health/measureLoad';
 import { numberTexts } from '../../../report/messageText';
 import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { type Load, loadOf, loadReport } from './loadView';
@@ -31,7 +31,7 @@ export const loadCapability: Capability<'cluster', ShapeType<typeof input>, Load
   input,
   run: async ({ configuration, store }, { seconds = defaultSeconds }, { signal, progress }) => {
     throwIfAborted(signal);
-    const finish = await beginLoad(store, signal);
+    const finish = await startMeasuringLoad(store, signal);
     for (let second = 1; second <= seconds; second++) {
       await sleep(1000, undefined, { signal }).catch(() => throwIfAborted(signal));
       progress?.(second / seconds);

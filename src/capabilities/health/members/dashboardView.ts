@@ -3,9 +3,9 @@ import { presentItems } from '../../../core/base/collections';
 import { parseRoute } from '../../../core/base/routeName';
 import { failedMemberStatus } from '../../../core/health/gradeStatus';
 import type { ClusterFacts, EndpointFacts } from '../../../core/health/healthFacts';
-import { errorOf } from '../../../core/health/healthFacts';
+import { errorOfFact } from '../../../core/health/healthFacts';
 import { judgeMembers } from '../../../core/health/judgeMembers';
-import { findUnusedHosts, highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/quorum';
+import { findUnusedHosts, highestInStatuses, unusedEndpoints, wasNotAsked } from '../../../core/health/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import {
@@ -47,10 +47,10 @@ export interface ClusterViewOptions {
 export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, context: ViewContext): ClusterView {
   const quorum = quorumView(facts, context, options.history, options.known);
   if (quorum && options.lastReached && isUnanswered(facts)) {
-    const errors = facts.unmatchedEndpoints.map(({ answeredBy }) => errorOf(answeredBy?.problem));
+    const errors = facts.unmatchedEndpoints.map(({ answeredBy }) => errorOfFact(answeredBy?.problem));
     return lastKnownView(options.lastReached, errors.every(isSilence) ? undefined : quorum, options, context);
   }
-  const highestIndex = highestOf(facts.members, ({ raftIndex }) => raftIndex);
+  const highestIndex = highestInStatuses(facts.members, ({ raftIndex }) => raftIndex);
   const failed = levelOfStatus(failedMemberStatus(facts.members));
   const unmatched = unmatchedViews(facts, failed, context);
   const listProblem = problemOf(facts, context);
@@ -135,7 +135,7 @@ function headFacts(
 ): readonly string[] {
   const statuses = members.flatMap(({ status }) => status.value ?? []);
   const versions = [...new Set(statuses.map(({ version }) => version).filter(Boolean))];
-  const revision = highestOf(members, ({ header }) => header.revision);
+  const revision = highestInStatuses(members, ({ header }) => header.revision);
   return presentItems([
     versions.length !== 0 && l10n.t('etcd {versions}', { versions: shortened(versions.map(nameText).join(', ')) }),
     clusterId !== undefined && l10n.t('cluster {id}', { id: memberIdText(clusterId) }),

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import { readProblemOf } from '../../../core/health/judgeMembers';
-import { spaceOf } from '../../../core/health/memberSpace';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
 import type { MemberState } from '../../../core/health/memberState';
 import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
@@ -51,7 +51,7 @@ export interface MemberSurroundings {
 export function memberView(member: MemberFacts, surroundings: MemberSurroundings, context: ViewContext): MemberView {
   const { highestIndex, failed } = surroundings;
   const role = roleOf(member);
-  const { inUse, reclaimable, quota, quotaSource, size } = spaceOf(member);
+  const { inUse, reclaimable, quota, quotaSource, size } = memberSpaceOf(member);
   return {
     key: memberKey(member),
     name: memberName(member),
@@ -258,7 +258,7 @@ function spaceFigures(
   member: MemberFacts,
   { thresholds }: ViewContext,
 ): Figures<'size' | 'inUse' | 'reclaimable' | 'quota'> {
-  const { size, inUse, reclaimable, quota, quotaSource } = spaceOf(member);
+  const { size, inUse, reclaimable, quota, quotaSource } = memberSpaceOf(member);
   const bytes = (value: number | undefined) => (value === undefined ? '' : bytesText(value));
   const share = size && reclaimable !== undefined ? reclaimable / size : undefined;
   const used = size !== undefined && quota !== undefined ? size / quota : undefined;

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/gradeStatus';
+import { memberCountStatus, quorumStatus, worstOfStatuses } from '../../../core/health/gradeStatus';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
 import {
   findOutvoted,
@@ -13,7 +13,7 @@ import {
   hasAlarm,
   hasProvenQuorum,
   hasSharedEndpoint,
-  highestOf,
+  highestInStatuses,
   isDown,
   unreachedPeers,
 } from '../../../core/health/quorum';
@@ -249,7 +249,7 @@ export function quorumLevel(
   quorum: QuorumFacts,
   { thresholds }: Pick<ViewContext, 'thresholds'>,
 ): QuorumView['level'] {
-  const status = gravestStatus([
+  const status = worstOfStatuses([
     quorumStatus(quorum),
     memberCountStatus(quorum, thresholds.memberCount),
     hasUnhealthyMember(facts) ? 'warning' : 'ok',
@@ -331,7 +331,7 @@ function learnerNote(learner: MemberFacts, members: readonly MemberFacts[], { th
     return { level: 'warning', text };
   }
   const own = learner.status.value?.raftIndex;
-  const behind = own === undefined ? undefined : highestOf(members, ({ raftIndex }) => raftIndex) - own;
+  const behind = own === undefined ? undefined : highestInStatuses(members, ({ raftIndex }) => raftIndex) - own;
   const text = describeLearnerProgress(name, behind, thresholds);
   return { level: 'warning', text };
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberSpace';
-import { highestOf } from '../../../core/health/quorum';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
+import { highestInStatuses } from '../../../core/health/quorum';
 import type { TileView } from '../../../report/membersView';
 import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { isRefused, memberIdText, memberName, readTimeText } from '../../memberFacts';
@@ -32,7 +32,7 @@ function leaderTile({ members, leader }: ClusterFacts, changes: number | undefin
       : { label, value: l10n.t('None'), detail: l10n.t('the members have not elected one'), level: 'bad' };
   }
   const member = members.find(({ id }) => id === leader);
-  const term = highestOf(members, ({ raftTerm }) => raftTerm);
+  const term = highestInStatuses(members, ({ raftTerm }) => raftTerm);
   return {
     label,
     value: member ? memberName(member) : memberIdText(leader),
@@ -64,8 +64,8 @@ function slowestTile(members: readonly MemberFacts[], { thresholds }: ViewContex
 
 function largestTile(members: readonly MemberFacts[], { thresholds }: ViewContext): TileView {
   const label = l10n.t('Largest Database');
-  const found = largest(members, member => spaceOf(member).size);
-  const { quota, quotaSource } = found ? spaceOf(found.member) : {};
+  const found = largest(members, member => memberSpaceOf(member).size);
+  const { quota, quotaSource } = found ? memberSpaceOf(found.member) : {};
   if (found === undefined || quota === undefined) {
     return { label, value: '–', detail: unreportedText(members) };
   }

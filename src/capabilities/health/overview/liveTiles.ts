@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
 import { findOutvoted, findUnavailable, judgeMembers } from '../../../core/health/judgeMembers';
-import { spaceOf } from '../../../core/health/memberSpace';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
 import type { MemberState } from '../../../core/health/memberState';
 import { hasAlarm } from '../../../core/health/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
@@ -120,7 +120,7 @@ export function spaceTile(
     return pending(tile, bytesText(first.size));
   }
   const [fullest] = (facts?.members ?? [])
-    .map(spaceOf)
+    .map(memberSpaceOf)
     .flatMap(({ size, quota, quotaSource }) =>
       size === undefined || quota === undefined ? [] : [{ size, quota, quotaSource, share: size / quota }],
     )

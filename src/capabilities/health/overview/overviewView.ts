@@ -5,7 +5,7 @@ import { alwaysThreatensService, areaOfCheck } from '../../../core/health/checkT
 import { isProblem } from '../../../core/health/gradeStatus';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
-import { conditionOf } from '../../../core/health/quorum';
+import { judgeClusterCondition } from '../../../core/health/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { shortenedKey } from '../../../report/keyInput';
@@ -84,7 +84,8 @@ export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton
   const { name, state, health, wording, outdated, now } = known;
   const report = health && healthReport(health, { wording, outdated });
   const facts = state === 'kine' ? undefined : newestFacts(known);
-  const isBlocked = health?.kind === 'unreached' ? !facts : facts !== undefined && !!conditionOf(facts).outage;
+  const isBlocked =
+    health?.kind === 'unreached' ? !facts : facts !== undefined && !!judgeClusterCondition(facts).outage;
   const tiles = tilesOf(known, facts, isBlocked);
   const findings = readFindings(known, report, tiles);
   const head = headline(known, report, findings, tiles);
@@ -176,7 +177,7 @@ function attentionSections(
 ): readonly ReportSection<OverviewButton>[] {
   const title = l10n.t('Needs Attention');
   const others = findings.filter(finding => !isHeadline(finding.title, head));
-  const isOutage = health?.kind === 'examined' && conditionOf(health.facts).outage !== undefined;
+  const isOutage = health?.kind === 'examined' && judgeClusterCondition(health.facts).outage !== undefined;
   const worst = findings.find(finding => withoutPeriod(finding.title) === withoutPeriod(head.verdict.sentence));
   // During an outage, the remedy is visible without a click. The headline has its title and its buttons.
   const remedies = isOutage && worst ? [remedySection(worst)] : [];
@@ -223,7 +224,10 @@ export function isHealthOvertaken({ health, live, kept, changes, thresholds, now
   const isNewer = (at: number) => at > facts.takenAt && at <= now;
   return (
     changes.some(({ at }) => isNewer(at)) ||
-    (!!live && !!conditionOf(live).outage && !conditionOf(facts).outage && isNewer(live.takenAt - liveAge)) ||
+    (!!live &&
+      !!judgeClusterCondition(live).outage &&
+      !judgeClusterCondition(facts).outage &&
+      isNewer(live.takenAt - liveAge)) ||
     results.some(
       ({ at = 0, tile }) =>
         isNewer(at) && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),

@@ -3,7 +3,7 @@ import { equalBytes } from '../../../core/base/bytes';
 import { throwIfAborted } from '../../../core/base/errors';
 import { yieldIfDue } from '../../../core/base/eventLoop';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey, readPast } from '../../../core/keyspace/readKey';
+import { readKey, readKeyAtRevision } from '../../../core/keyspace/readKey';
 import type { TimeSpan } from '../../../core/keyspace/revisionClock';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRestLabel';
 import type { FoundUser } from '../../../core/kubernetes/auditLog';
@@ -154,7 +154,7 @@ async function ownValues(
     keyValue =
       same?.replaced === 'next' && next?.source.wholeReader === reader && equalBytes(same.keyValue.value, value)
         ? next.keyValue
-        : await readPast(reader, key, { revision: at, signal });
+        : await readKeyAtRevision(reader, key, { revision: at, signal });
     if (keyValue !== 'compacted') {
       // The revision before the write is not compacted, so the revision of the write is readable too.
       values.push({ ...(values.pop() as FoundValue), readRevision: modRevision });

@@ -7,7 +7,7 @@ import type {
   TimelineProblem,
   TimelineWrite,
 } from '../../../core/inspection/changeTimeline';
-import { canBeEarlier } from '../../../core/inspection/changeTimeline';
+import { canPredateChange } from '../../../core/inspection/changeTimeline';
 import type { Waiting } from '../../../core/inspection/findWaiting';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { ButtonAbout, PlainButton, RefineButton } from '../../../report/buttons';
@@ -436,7 +436,7 @@ function whenText({ isDifference, since }: Timeline, line: TimelineLine, timeTex
   const { time, isTimeExact, notBefore, notAfter, revision, cause } = line;
   if (time !== undefined) {
     const text = `${isTimeExact ? '' : '~'}${timeText(time)}`;
-    return canBeEarlier(cause) && cause.user?.time === undefined ? l10n.t('{0} or earlier', text) : text;
+    return canPredateChange(cause) && cause.user?.time === undefined ? l10n.t('{0} or earlier', text) : text;
   }
   if (cause.isRecorded) {
     return l10n.t('Time unknown');

@@ -3,11 +3,11 @@ import { EtcdscopeError, throwIfAborted, throwUnless } from '../../../core/base/
 import { prefixRange } from '../../../core/base/keyRange';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
-import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../../core/keyspace/countKeys';
+import { compareWithKeySample, deleteSampled, type KeySample, sampleKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { applyChanges } from '../../../core/writes/applyChanges';
-import { journaled } from '../../../core/writes/changeJournal';
+import { runWithJournal } from '../../../core/writes/changeJournal';
 import { type ChangePlan, type Rebase, withCurrentStates } from '../../../core/writes/changePlan';
 import { ignoringStatus, isAsShown, writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
 import { holdsWatchedObjects } from '../../../core/writes/distinctRevisions';
@@ -209,9 +209,9 @@ async function deleteObjects(
 ): Promise<ChangeOutcome> {
   const { configuration } = cluster;
   // The earlier revision shows whether this is the same cluster, although statuses have changed since.
-  await checkSample(store, prefix, sample, { revision: sample.revision }).catch(error => {
+  await compareWithKeySample(store, prefix, sample, { revision: sample.revision }).catch(error => {
     throwUnless(error, 'revision.compacted', 'revision.future');
-    return checkSample(store, prefix, sample);
+    return compareWithKeySample(store, prefix, sample);
   });
   const plan = await planDeletion(store, [prefix], { maxKeys: maxObjects, maxValueBytes: 0 }, { signal });
   if (!plan) {
@@ -229,7 +229,7 @@ async function deleteObjects(
     (await isAsShown(shown, before)) ? { ...change, before } : undefined;
   // Undo starts at this revision, so that it does not restore keys that other clients have deleted before.
   const revision = (store.history.known?.revision ?? sample.revision) + 1n;
-  const { changes, reason } = await journaled(
+  const { changes, reason } = await runWithJournal(
     store,
     { connectionId: configuration.id, task, keys, isRepeatable: true },
     () =>

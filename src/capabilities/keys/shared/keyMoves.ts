@@ -6,7 +6,7 @@ import { sampleKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LeftKeys } from '../../../core/writes/applyChanges';
 import type { MoveRequest } from '../../../core/writes/changeJournal';
-import { journaled } from '../../../core/writes/changeJournal';
+import { runWithJournal } from '../../../core/writes/changeJournal';
 import { moveConflicts } from '../../../core/writes/moveConflicts';
 import { type CopyRewrite, isRepeatable, type MoveReport, moveKeys } from '../../../core/writes/moveKeys';
 import { quoted } from '../../../report/keyInput';
@@ -81,7 +81,7 @@ export async function keyMove(
       const move = changed || !isRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
       const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };
-      const report = await journaled(current, { connectionId: configuration.id, task, ...places }, () =>
+      const report = await runWithJournal(current, { connectionId: configuration.id, task, ...places }, () =>
         moveKeys(current, request, { ...options, shown: { ...objectReader(cluster, current), revision } }),
       );
       return outcomeOf(cluster, request, report, free);

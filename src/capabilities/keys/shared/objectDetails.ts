@@ -3,7 +3,7 @@ import type { KeyValue } from '../../../core/base/keyValue';
 import { isReadableAtRest } from '../../../core/kubernetes/atRestLabel';
 import { decodeForTable, findBuiltInTable, summarizeRow } from '../../../core/kubernetes/builtInTables';
 import { isCompressedObject } from '../../../core/kubernetes/compressedStorage';
-import { corruptedObjectAt, isForeign, looksCutOff } from '../../../core/kubernetes/corruptedValue';
+import { corruptedObjectAt, isNonKubernetesValue, looksCutOff } from '../../../core/kubernetes/corruptedValue';
 import { decodeValue, decodeValueMetadata } from '../../../core/kubernetes/decodeValue';
 import { FieldSelection } from '../../../core/kubernetes/fieldSelection';
 import { isUndecodable } from '../../../core/kubernetes/fieldTypes';
@@ -100,7 +100,7 @@ function readState(
   const hasState = described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
   const layout = hasState ? findBuiltInTable(described)?.narrow : undefined;
   const decoded = decodeForTable(layout?.fields ?? FieldSelection.none, value);
-  if (isUndecodable(decoded) && !isForeign(decoded)) {
+  if (isUndecodable(decoded) && !isNonKubernetesValue(decoded)) {
     return { isCorrupted: true };
   }
   const object = wholeObject(decoded);

@@ -7,9 +7,9 @@ import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { MoveRequest } from '../../../core/writes/changeJournal';
-import { readTogether } from '../../../core/writes/changePlan';
+import { keysPerTransaction } from '../../../core/writes/changePlan';
 import { pagesBelow, readPages } from '../../../core/writes/keyPages';
-import { type CopyRewrite, obstacleTo } from '../../../core/writes/moveKeys';
+import { type CopyRewrite, findRenameObstacle } from '../../../core/writes/moveKeys';
 import type { RestorationPlan } from '../../../core/writes/restoration';
 import type { Rewrite, RewriteRequest } from '../../../core/writes/rewriteValues';
 import { readStates } from '../../../core/writes/usableStates';
@@ -52,7 +52,7 @@ export async function* writesOfMove(
   for await (const page of isPrefix ? pagesBelow(reader, from, {}) : readPages(reader, [{ key: from }], {})) {
     for (const original of page) {
       const key = concatBytes(to, original.key.subarray(from.length));
-      if (!obstacleTo(original, key, reader.etcdPrefixes)) {
+      if (!findRenameObstacle(original, key, reader.etcdPrefixes)) {
         const changed = await rewrite?.(original);
         yield { key, value: typeof changed === 'object' ? changed : original.value };
       }
@@ -79,7 +79,7 @@ export async function* writesOfRestoration(
   { parts }: RestorationPlan,
 ): AsyncGenerator<CheckedWrite> {
   const objects = parts.flat().filter(({ key }) => placeOfStoredKey(key, target.etcdPrefixes));
-  for (const batch of batchesOf(objects, readTogether)) {
+  for (const batch of batchesOf(objects, keysPerTransaction)) {
     const dropped = batch.filter(({ state }) => !state);
     const read = await readStates(source, dropped, {});
     const existing = batch.filter(({ exists }) => exists);

@@ -3,7 +3,7 @@ import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../../c
 import { type EtcdscopeError, throwUnless } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { readRegularFile } from '../../../core/base/regularFile';
-import { pipeName } from '../../../core/base/remotePath';
+import { stdinPath } from '../../../core/base/remotePath';
 import { type ShapeType, text } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { layersText } from '../../../core/kubernetes/decodedValue';
@@ -88,7 +88,7 @@ async function readContent(
   if (value !== undefined) {
     return file === undefined ? bytesFromText(value) : undefined;
   }
-  return file === undefined || file === pipeName
+  return file === undefined || file === stdinPath
     ? readPipe?.(maxValueFileBytes)
     : readRegularFile(file, maxValueFileBytes);
 }

@@ -5,10 +5,10 @@ import type { Shape } from '../../../core/base/shape';
 import { advisoriesCheckedOn } from '../../../core/health/advisories';
 import { collectMembers } from '../../../core/health/collectMembers';
 import { findRegistries } from '../../../core/health/findRegistries';
-import { conditionOf } from '../../../core/health/quorum';
+import { judgeClusterCondition } from '../../../core/health/quorum';
 import { quotaConcern } from '../../../core/health/spaceConcern';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { objectAt, objectsAt } from '../../../core/kubernetes/json';
 import type { MemberConfiguration } from '../../../core/operations/checkEtcdUpgrade';
@@ -43,7 +43,9 @@ export const etcdUpgradeCapability: Capability<'cluster', UpgradeInput, EtcdUpgr
   run: async ({ configuration, store }, { release, files = [], records = [] }, { signal }) => {
     const facts = await collectMembers(store, { isBrief: true, signal });
     // Without a quorum, the keys cannot be read.
-    const pods = conditionOf(facts).outage ? [] : await memberPods(store, (await findRegistries(store)).found);
+    const pods = judgeClusterCondition(facts).outage
+      ? []
+      : await memberPods(store, (await findRegistries(store)).found);
     const configurations = [...pods, ...files];
     return {
       configuration,
@@ -79,7 +81,7 @@ async function memberPods(
   const requests = registries.flatMap(registry =>
     places.map(place => ({ ...prefixRange(bytesFromText(`${registry}/${place}`)), limit: maxPods })),
   );
-  const pods = (await readTogether(reader, requests)).flatMap(({ keyValues }) => keyValues);
+  const pods = (await readRangesInBatches(reader, requests)).flatMap(({ keyValues }) => keyValues);
   return pods.flatMap(({ key, value }) => {
     const { object } = decodeValue(key, value);
     const { name, annotations } = objectAt(object, 'metadata');

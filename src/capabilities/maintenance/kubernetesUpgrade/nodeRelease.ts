@@ -1,7 +1,7 @@
 import { bytesFromText } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyRange';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { textAt } from '../../../core/kubernetes/json';
 
@@ -13,7 +13,7 @@ import { textAt } from '../../../core/kubernetes/json';
  */
 export async function nodeRelease(reader: KeyspaceReader, registries: readonly string[]): Promise<string | undefined> {
   const requests = registries.map(registry => ({ ...prefixRange(bytesFromText(`${registry}/minions/`)), limit: 1 }));
-  const [node] = (await readTogether(reader, requests)).flatMap(({ keyValues }) => keyValues);
+  const [node] = (await readRangesInBatches(reader, requests)).flatMap(({ keyValues }) => keyValues);
   if (node === undefined) {
     return undefined;
   }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { batchesOf, presentItems } from '../../../core/base/collections';
-import { keepingBytes, usesPowerShell } from '../../../core/base/localShell';
+import { usesPowerShell, withBinaryPipes } from '../../../core/base/localShell';
 import { shellWord } from '../../../core/base/shellQuoting';
 import type { CustomResourceVersions } from '../../../core/inspection/storedVersions';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
@@ -229,6 +229,6 @@ function deleteCommands({ resource, apiVersion, keys, count }: Removed): readonl
   const type = `${plural}.${version}.${group}`;
   const deletion = objectCommands({ keys, count }, 'delete', () => type);
   return deletion !== undefined && group === rest.join('.') && /^v\d+(alpha\d+|beta\d+)?$/.test(version)
-    ? [keepingBytes(`kubectl get ${type} --all-namespaces -o yaml > ${plural}-${version}.yaml`), deletion]
+    ? [withBinaryPipes(`kubectl get ${type} --all-namespaces -o yaml > ${plural}-${version}.yaml`), deletion]
     : [];
 }

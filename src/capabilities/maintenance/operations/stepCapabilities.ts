@@ -5,8 +5,8 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { collectMembers } from '../../../core/health/collectMembers';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberSpace';
-import { conditionOf } from '../../../core/health/quorum';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
+import { judgeClusterCondition } from '../../../core/health/quorum';
 import { checkPlan } from '../../../core/operations/awaitCluster';
 import type { Plan, PlanStep } from '../../../core/operations/plan';
 import { requireOwnEndpoints } from '../../../core/operations/planConditions';
@@ -31,7 +31,7 @@ type ChosenSteps = readonly PlanStep[] | string;
 export async function factsForSteps(store: EtcdReader, signal: AbortSignal | undefined): Promise<ClusterFacts> {
   // The quotas of older members are only in their metrics, which a brief collection omits.
   const facts = await collectMembers(store, { isCompared: true, signal });
-  const { outage } = conditionOf(facts);
+  const { outage } = judgeClusterCondition(facts);
   if (outage) {
     throw outage;
   }
@@ -49,7 +49,7 @@ async function planOfSteps(
   signal: AbortSignal | undefined,
 ): Promise<DescribedPlan> {
   const space = facts.members.flatMap(member => {
-    const { size, inUse = size } = spaceOf(member);
+    const { size, inUse = size } = memberSpaceOf(member);
     return size === undefined || inUse === undefined ? [] : [{ member: member.id, size, inUse, sizeAfter: inUse }];
   });
   const plan = { ...maintenancePlanOf(facts, steps), space };

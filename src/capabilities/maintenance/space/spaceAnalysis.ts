@@ -1,6 +1,6 @@
 import type { HealthCheck } from '../../../core/health/healthReport';
 import type { SpaceReport } from '../../../core/inspection/measureSpace';
-import type { Totals } from '../../../core/inspection/spaceTotals';
+import type { SpaceTotals } from '../../../core/inspection/spaceTotals';
 
 /** The space of a database file, as the member with the least space left reports it. Bytes. */
 export interface DatabaseSpace {
@@ -13,7 +13,7 @@ export interface DatabaseSpace {
 
 /** What is kept of an analysis to compare the next one with. */
 export interface EarlierAnalysis extends Pick<SpaceReport, 'revision' | 'prefixes'> {
-  readonly whole: Totals;
+  readonly whole: SpaceTotals;
   readonly database?: DatabaseSpace;
   readonly takenAt: number;
   readonly time: string;

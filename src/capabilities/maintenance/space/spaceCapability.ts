@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
-import { largeObjects } from '../../../core/health/largeObjectsCheck';
-import { spaceOf } from '../../../core/health/memberSpace';
+import { largeObjectsCheck } from '../../../core/health/largeObjectsCheck';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
 import { spaceConcern } from '../../../core/health/spaceConcern';
 import { nearRequestLimit } from '../../../core/health/thresholds';
 import { measureSpace } from '../../../core/inspection/measureSpace';
-import type { Area, Totals } from '../../../core/inspection/spaceTotals';
+import type { SpaceArea, SpaceTotals } from '../../../core/inspection/spaceTotals';
 import { keyText } from '../../../core/keyspace/keyText';
 import { prefixesOfBoth } from '../../../core/kubernetes/registryObjects';
 import { textLanguage } from '../../../report/messageText';
@@ -75,18 +75,18 @@ export const spaceCapability: Capability<
 };
 
 function lacksMembers({ memberList, members }: ClusterFacts): boolean {
-  return memberList.problem !== undefined || members.some(member => spaceOf(member).size === undefined);
+  return memberList.problem !== undefined || members.some(member => memberSpaceOf(member).size === undefined);
 }
 
 /** Returns the space of the member whose database is closest to its quota. Undefined if no member reports it. */
 function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {
   const isCertain = members.every(member => {
-    const { size, quotaSource } = spaceOf(member);
+    const { size, quotaSource } = memberSpaceOf(member);
     return size !== undefined && quotaSource !== 'assumed' && member.alarms.length === 0;
   });
   return members
     .flatMap(member => {
-      const { size, inUse, quota } = spaceOf(member);
+      const { size, inUse, quota } = memberSpaceOf(member);
       return size === undefined || !quota ? [] : [{ size, quota, isCertain, ...(inUse !== undefined && { inUse }) }];
     })
     .sort((a, b) => b.size / b.quota - a.size / a.quota)[0];
@@ -96,22 +96,22 @@ function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {
  * Returns the check of large values for those that the analysis has found at the limit. A light health check reads too
  * few values.
  */
-function valuesAtLimit(root: Area): typeof largeObjects {
-  const keysIn = (area: Area): readonly Area[] => (area.isPrefix ? area.parts.flatMap(keysIn) : [area]);
+function valuesAtLimit(root: SpaceArea): typeof largeObjectsCheck {
+  const keysIn = (area: SpaceArea): readonly SpaceArea[] => (area.isPrefix ? area.parts.flatMap(keysIn) : [area]);
   const largest = keysIn(root)
     .filter(({ bytes }) => bytes >= nearRequestLimit)
     .map(({ key, bytes }) => ({ key, resource: '', size: bytes - key.length }))
     .sort((a, b) => b.size - a.size);
   const valueSizes = { value: { count: root.keys, examined: root.keys, largest } };
   return {
-    ...largeObjects,
-    evaluate: (facts, thresholds) => largeObjects.evaluate({ ...facts, valueSizes }, thresholds),
+    ...largeObjectsCheck,
+    evaluate: (facts, thresholds) => largeObjectsCheck.evaluate({ ...facts, valueSizes }, thresholds),
   };
 }
 
 /** Returns the lines of the CSV file: every area, each after the one that contains it. */
-function areaRows(root: Area): readonly (readonly string[])[] {
-  const rowsOf = (area: Area): readonly (readonly string[])[] =>
+function areaRows(root: SpaceArea): readonly (readonly string[])[] {
+  const rowsOf = (area: SpaceArea): readonly (readonly string[])[] =>
     presentItems([
       [keyText(area.key), area.isPrefix ? 'prefix' : 'key', ...numbersOf(area)],
       ...area.parts.flatMap(rowsOf),
@@ -121,6 +121,6 @@ function areaRows(root: Area): readonly (readonly string[])[] {
   return [['key', 'type', 'bytes', 'keys', 'writes', 'bytes of older revisions'], ...rowsOf(root)];
 }
 
-function numbersOf({ bytes, keys, writes, past }: Totals): readonly string[] {
+function numbersOf({ bytes, keys, writes, past }: SpaceTotals): readonly string[] {
   return [bytes, keys, writes, past].map(String);
 }

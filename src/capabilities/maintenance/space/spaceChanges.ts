@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { SpaceReport } from '../../../core/inspection/measureSpace';
-import { nothing, type PrefixTotals, type Totals } from '../../../core/inspection/spaceTotals';
+import { emptyTotals, type PrefixTotals, type SpaceTotals } from '../../../core/inspection/spaceTotals';
 import { keyText } from '../../../core/keyspace/keyText';
 import { buildTable } from '../../../report/buildTable';
 import { shownKey } from '../../../report/keyInput';
@@ -13,7 +13,7 @@ import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAn
 const maxRows = 20;
 
 /** The database file has only a size. */
-interface ChangeRow extends Partial<Totals> {
+interface ChangeRow extends Partial<SpaceTotals> {
   readonly name: Prose;
 }
 
@@ -73,7 +73,7 @@ export function grownPrefixes({ report, before }: SpaceAnalysis): ReadonlySet<st
   return new Set(changes.filter(({ bytes }) => bytes > 0).map(({ prefix }) => keyText(prefix)));
 }
 
-function difference(now: Totals, earlier: Totals): Totals {
+function difference(now: SpaceTotals, earlier: SpaceTotals): SpaceTotals {
   return {
     keys: now.keys - earlier.keys,
     bytes: now.bytes - earlier.bytes,
@@ -94,7 +94,10 @@ function changesOf(before: EarlierAnalysis, { prefixes }: SpaceReport): readonly
   const earlier = byPrefix(before.prefixes);
   const now = byPrefix(prefixes);
   return [...new Map([...earlier, ...now])]
-    .map(([name, { prefix }]) => ({ prefix, ...difference(now.get(name) ?? nothing, earlier.get(name) ?? nothing) }))
+    .map(([name, { prefix }]) => ({
+      prefix,
+      ...difference(now.get(name) ?? emptyTotals, earlier.get(name) ?? emptyTotals),
+    }))
     .filter(({ bytes, keys, writes }) => bytes !== 0 || keys !== 0 || writes !== 0)
     .sort((a, b) => Math.abs(b.bytes) - Math.abs(a.bytes) || b.writes - a.writes || a.prefix.length - b.prefix.length);
 }

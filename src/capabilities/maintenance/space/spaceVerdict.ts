@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { Area } from '../../../core/inspection/spaceTotals';
+import type { SpaceArea } from '../../../core/inspection/spaceTotals';
 import { roomyQuotaUse } from '../../../core/operations/plan';
 import { shownKey } from '../../../report/keyInput';
 import { bytesText, durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
@@ -119,8 +119,8 @@ const smallest = 0.02;
  * Returns the prefix or key to name first: below the prefix that has nearly all keys, such as `/registry/`, the largest
  * part, and in it whatever has most of that. Undefined if all parts are small.
  */
-function mainArea(root: Area): Area | undefined {
-  const largestIn = (area: Area) => area.parts[0];
+function mainArea(root: SpaceArea): SpaceArea | undefined {
+  const largestIn = (area: SpaceArea) => area.parts[0];
   let area = root;
   for (let next = largestIn(area); next?.isPrefix && next.bytes >= area.bytes * nearlyAll; next = largestIn(area)) {
     area = next;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { presentItems } from '../../../core/base/collections';
 import type { RankedKey, SpaceCause, SpaceReport } from '../../../core/inspection/measureSpace';
-import type { Area, Totals } from '../../../core/inspection/spaceTotals';
+import type { SpaceArea, SpaceTotals } from '../../../core/inspection/spaceTotals';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { buildTable } from '../../../report/buildTable';
@@ -25,7 +25,7 @@ import { changesSection, grownPrefixes } from './spaceChanges';
 import { spaceVerdict } from './spaceVerdict';
 
 /** `actOnKeys` offers what can be done with a key or a prefix. */
-export type SpaceButton = PlainButton<'compare'> | ButtonAbout<'actOnKeys', Pick<Area, 'key' | 'isPrefix'>>;
+export type SpaceButton = PlainButton<'compare'> | ButtonAbout<'actOnKeys', Pick<SpaceArea, 'key' | 'isPrefix'>>;
 
 const maxRows = 20;
 
@@ -94,7 +94,7 @@ interface AreaContext {
   readonly grown: ReadonlySet<string>;
 }
 
-function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, grown }: AreaContext): ReportArea<SpaceButton> {
+function areaView(area: SpaceArea, etcdPrefixes: EtcdPrefixes, { name, grown }: AreaContext): ReportArea<SpaceButton> {
   const { key, parts, rest, isPrefix } = area;
   const names = parts.map(part => partName(part, key.length, etcdPrefixes));
   const views = parts.map((part, index) => {
@@ -124,12 +124,12 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, grown }: AreaC
   };
 }
 
-function valuesOf({ bytes, writes, keys, past }: Totals): readonly number[] {
+function valuesOf({ bytes, writes, keys, past }: SpaceTotals): readonly number[] {
   return [bytes, writes, keys, past];
 }
 
 /** Returns the last part of a key, or the name of a resource in kubectl. */
-function partName({ key, isPrefix }: Area, start: number, etcdPrefixes: EtcdPrefixes): string {
+function partName({ key, isPrefix }: SpaceArea, start: number, etcdPrefixes: EtcdPrefixes): string {
   const own = shownKey(key.subarray(start));
   return (
     (isPrefix ? registryDirectoryName(key, etcdPrefixes) : undefined) ?? (own.length > 1 ? own.replace(/\/$/, '') : own)

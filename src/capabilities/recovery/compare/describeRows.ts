@@ -1,7 +1,7 @@
 import { type BatchLimits, batchesOf } from '../../../core/base/collections';
 import { yieldIfDue } from '../../../core/base/eventLoop';
 import type { DescribedChange } from '../../../core/kubernetes/describeChange';
-import { readTogether } from '../../../core/writes/changePlan';
+import { keysPerTransaction } from '../../../core/writes/changePlan';
 import { readStates } from '../../../core/writes/usableStates';
 import type { RunContext } from '../../capability';
 import { describeWrite } from '../../describeWrite';
@@ -11,7 +11,7 @@ import type { ListedDifference } from './differenceList';
 import type { Differences } from './selectDifferences';
 
 /** The rows whose values are in memory at a time. They are read in one round trip. */
-const describedTogether: BatchLimits<ListedDifference> = { ...readTogether, maxItems: 100 };
+const describedTogether: BatchLimits<ListedDifference> = { ...keysPerTransaction, maxItems: 100 };
 
 /** Returns the changed rows whose values have not been read yet. */
 export function undescribedRows({ rows, writes }: Differences): readonly ListedDifference[] {

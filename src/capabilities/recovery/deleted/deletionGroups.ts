@@ -11,7 +11,7 @@ import { replaceOpaque } from '../../../core/kubernetes/opaqueText';
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { isSecretPath } from '../../../core/kubernetes/secretNames';
-import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/objectLinks';
+import { type ObjectLinks, readObjectLinks, whatItDependsOn } from '../../../core/writes/objectLinks';
 import { publishedNames } from '../../../core/writes/returningObject';
 import { usableStates } from '../../../core/writes/usableStates';
 import { shownKey } from '../../../report/keyInput';
@@ -64,7 +64,7 @@ export async function readLinks(
     let bytes = 0;
     for await (const { former, state } of usableStates(reader, objects, options)) {
       if (state) {
-        links.set(former.deleted, { links: linksOf(state.keyValue.value), intactAt: state.revision });
+        links.set(former.deleted, { links: readObjectLinks(state.keyValue.value), intactAt: state.revision });
         bytes += state.keyValue.value.length;
       }
       if (bytes > maxReadBytes) {

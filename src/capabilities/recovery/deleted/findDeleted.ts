@@ -7,7 +7,7 @@ import { type DeletedKey, type Deletion, deletedKeys, keysDeletedLater } from '.
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';
-import { readPast } from '../../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
@@ -88,7 +88,7 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
       const isExpired = isShortLived(deleted.key, etcdPrefixes) || deleted.left?.lease !== 0n;
       if (isWanted(deleted.key)) {
         // A cluster that was restored can be behind the file.
-        hasGap ??= await readPast(current, deleted.key, { revision, keysOnly: true, signal })
+        hasGap ??= await readKeyAtRevision(current, deleted.key, { revision, keysOnly: true, signal })
           .catch(error => throwUnless(error, 'revision.future'))
           .then(state => state === 'compacted');
         const isBeforeGap = hasGap && !deleted.isAfterEnd && !deleted.isRemnant;

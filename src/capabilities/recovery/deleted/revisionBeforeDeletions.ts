@@ -2,9 +2,9 @@ import { batchesOf } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { DeletedKey } from '../../../core/keyspace/deletedKeys';
 import { keyText } from '../../../core/keyspace/keyText';
-import { readPast } from '../../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
-import { readTogether } from '../../../core/writes/changePlan';
+import { keysPerTransaction } from '../../../core/writes/changePlan';
 import { whatItDependsOn } from '../../../core/writes/objectLinks';
 import { beforeDeletion } from '../../../core/writes/usableStates';
 import { prefixesOfSources } from '../../knownRegistries';
@@ -32,7 +32,7 @@ export async function revisionBeforeDeletions(
   const etcdPrefixes = await prefixesOfSources(source);
   const { wholeReader: reader } = source;
   const unmarked = async (key: Uint8Array, at: bigint) => {
-    const stored = await readPast(reader, key, { ...options, revision: at });
+    const stored = await readKeyAtRevision(reader, key, { ...options, revision: at });
     return typeof stored === 'object' ? (await beforeDeletion(reader, stored, at, options))?.revision : at;
   };
   const keys = oldestFirst.slice(0, maxObjects).flatMap(({ key }) => {
@@ -40,7 +40,7 @@ export async function revisionBeforeDeletions(
     return place ? [key, ...Object.values(whatItDependsOn(place))] : [];
   });
   // An object that is removed later, such as a Pod with a grace period, can have been marked first.
-  for (const batch of batchesOf([...new Map(keys.map(key => [keyText(key), { key }])).values()], readTogether)) {
+  for (const batch of batchesOf([...new Map(keys.map(key => [keyText(key), { key }])).values()], keysPerTransaction)) {
     const at: bigint = revision;
     for (const before of await Promise.all(batch.map(({ key }) => unmarked(key, at)))) {
       if (before === undefined) {

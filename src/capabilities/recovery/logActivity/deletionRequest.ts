@@ -1,5 +1,5 @@
 import type { CallOptions } from '../../../core/base/keyValue';
-import { readPast } from '../../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { timeAt } from '../../../core/kubernetes/json';
 import type { FileSource } from '../../source';
@@ -31,7 +31,7 @@ export async function deletionRequest(
   const writes = history.slice(0, -1).slice(-maxWrites).reverse();
   let request: DeletionRequest | undefined;
   for (const { readRevision, modRevision: revision } of writes) {
-    const stored = await readPast(file, key, { ...options, revision: readRevision });
+    const stored = await readKeyAtRevision(file, key, { ...options, revision: readRevision });
     const time = typeof stored === 'object' ? deletionTime(key, stored.value) : undefined;
     if (time === undefined) {
       break;

@@ -4,18 +4,18 @@ import { presentItems } from '../../../core/base/collections';
 import { prefixRange } from '../../../core/base/keyRange';
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { readKey, readPast } from '../../../core/keyspace/readKey';
+import { readKey, readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
-import { journaled } from '../../../core/writes/changeJournal';
-import { mustStay } from '../../../core/writes/checkRestored';
+import { runWithJournal } from '../../../core/writes/changeJournal';
+import { mustStayAsWritten } from '../../../core/writes/checkRestored';
 import {
   carryOutRestoration,
   type FormerKey,
   planRestoration,
   type RestorationPlan,
 } from '../../../core/writes/restoration';
-import { findObstacles, type Obstacles } from '../../../core/writes/restoreObstacles';
+import { findRestoreObstacles, type Obstacles } from '../../../core/writes/restoreObstacles';
 import { hasApiServer } from '../../../core/writes/runningApiServers';
 import { settleChanges } from '../../../core/writes/settleChanges';
 import { valueToWrite, withLaterGeneration } from '../../../core/writes/valueToWrite';
@@ -144,7 +144,7 @@ export async function bulkRestoration(
   );
   const planned = { cluster, source, compared, plan, restoration, names };
   const change = {
-    ...(await prepareChange(planned, await findObstacles(from, to, restoration, { signal }))),
+    ...(await prepareChange(planned, await findRestoreObstacles(from, to, restoration, { signal }))),
     override,
   };
   const writes = writesOfRestoration(from.reader, to.reader, restoration);
@@ -170,7 +170,10 @@ async function listedText(
     return quoted(key);
   }
   const { reader, codec } = sidesOf(cluster, source).from;
-  const [current, former] = await Promise.all([readKey(cluster.store, key), readPast(reader, key, { revision })]);
+  const [current, former] = await Promise.all([
+    readKey(cluster.store, key),
+    readKeyAtRevision(reader, key, { revision }),
+  ]);
   let words = unreadText();
   if (current && typeof former === 'object') {
     // The object keeps its uid, and its generation continues.
@@ -218,7 +221,7 @@ async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgai
     apply: async context => {
       const { from, to } = sidesOf(cluster, source);
       // A volume can be deleted while the question is open.
-      const now = await findObstacles(from, to, restoration, { signal: context.signal });
+      const now = await findRestoreObstacles(from, to, restoration, { signal: context.signal });
       if (!isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)) {
         const sentence = l10n.t('Nothing was written: volumes or addresses have changed in the meantime.');
         return { level: 'warning', sentence, changedQuestion: await prepareChange(planned, now, true) };
@@ -297,7 +300,7 @@ async function restore(
   const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
   const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
   const task = l10n.t('Restoring {0}', keysText(wanted.size));
-  const { applied, compacted, reason } = await journaled(
+  const { applied, compacted, reason } = await runWithJournal(
     store,
     { connectionId: configuration.id, task, keys, isRepeatable: true },
     () =>
@@ -357,7 +360,7 @@ export function writtenText(
 ): string {
   const done = applied.filter(({ outcome }) => outcome === 'done');
   const counts = [numberText(done.length), keysText(all)] as const;
-  if (!done.some(({ change }) => mustStay(change, etcdPrefixes))) {
+  if (!done.some(({ change }) => mustStayAsWritten(change, etcdPrefixes))) {
     return l10n.t('Restored {0} of {1}.', ...counts);
   }
   return isFollowed

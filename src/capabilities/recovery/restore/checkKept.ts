@@ -9,7 +9,7 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import {
   checkRestored,
-  mustStay,
+  mustStayAsWritten,
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
@@ -58,7 +58,7 @@ export async function restoredObjects(
     valueCodec({ atRest }, connectionId, maxPluginCalls).plaintextOf,
   );
   const omitted = applied.filter(
-    ({ change, outcome }) => outcome === 'done' && change.value && !mustStay(change, etcdPrefixes),
+    ({ change, outcome }) => outcome === 'done' && change.value && !mustStayAsWritten(change, etcdPrefixes),
   ).length;
   return restored.length > 0 ? { connectionId, restored, omitted, newUids: new Set(newUids), writtenAt } : undefined;
 }

@@ -17,7 +17,7 @@ import {
 } from '../../../core/kubernetes/json';
 import { hasSameDesiredState } from '../../../core/kubernetes/omittedFields';
 import { writeJson } from '../../../core/kubernetes/renderValue';
-import { factsIn } from '../../../core/writes/objectLinks';
+import { readObjectFacts } from '../../../core/writes/objectLinks';
 import { quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import type { RunContext } from '../../capability';
@@ -85,8 +85,8 @@ export async function fieldRestoration(
   const { key } = former;
   const { from, to } = sidesOf(cluster, source);
   const current = await readKey(cluster.store, key);
-  const before = await factsIn(from, former, object => object);
-  const now = current && (await factsIn(to, current, object => object));
+  const before = await readObjectFacts(from, former, object => object);
+  const now = current && (await readObjectFacts(to, current, object => object));
   // The questions about such sources are part of the restore of a whole key.
   if (!before || !now || (await corruptionLines(source)).length > 0 || (await isFromOtherCluster(cluster, source))) {
     return refusedChange(

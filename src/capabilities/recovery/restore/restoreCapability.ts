@@ -6,7 +6,7 @@ import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { namespaceOfKey, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { linksOf } from '../../../core/writes/objectLinks';
+import { readObjectLinks } from '../../../core/writes/objectLinks';
 import { keyFromInput, namesOf, prefixFromInput } from '../../../report/keyInput';
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, refusedChange } from '../../clusterChange';
@@ -137,7 +137,7 @@ async function planRestore(scope: RestoreScope, input: Input, context: RunContex
   const { differences, findsDeletedKeys, searchedHistory } = found;
   // A state has the namespace from before the request, and overwrites it.
   const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
-  if (existing && linksOf(existing.value).isTerminating) {
+  if (existing && readObjectLinks(existing.value).isTerminating) {
     return terminatingNamespaceRefusal();
   }
   const notes = describeOmissions(scope, found);

@@ -9,7 +9,7 @@ import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
 import { planRestoration, type RestorationPlan } from '../../../core/writes/restoration';
-import { findObstacles } from '../../../core/writes/restoreObstacles';
+import { findRestoreObstacles } from '../../../core/writes/restoreObstacles';
 import { beforeDeletion } from '../../../core/writes/usableStates';
 import { valueToWrite, withLaterGeneration } from '../../../core/writes/valueToWrite';
 import { expectedState } from '../../../core/writes/writeAttempts';
@@ -87,7 +87,7 @@ export async function singleRestoration(
   if (plan.hasEndingNamespace && !current) {
     return terminatingNamespaceRefusal();
   }
-  const obstacles = await findObstacles(from, to, plan);
+  const obstacles = await findRestoreObstacles(from, to, plan);
   const adapted = await valueToWrite(from.codec, former, {
     uids: plan.uids,
     binding: obstacles.bindings.get(keyText(key)),

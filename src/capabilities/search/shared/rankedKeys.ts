@@ -2,7 +2,7 @@ import { yieldIfDue } from '../../../core/base/eventLoop';
 import { prefixRange } from '../../../core/base/keyRange';
 import type { CachedPage } from '../../../core/keyspace/cachedPage';
 import type { CachedReading } from '../../../core/keyspace/keyCache';
-import { clipped } from '../../../core/keyspace/readCached';
+import { clipPageToSpan } from '../../../core/keyspace/readCached';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { type KeyMatch, type KeyQuery, keyQuery } from './keyQuery';
 
@@ -74,7 +74,7 @@ export class RankedKeys {
     const span = prefixRange(prefix);
     let oldest: number | undefined;
     for (const { page, readAt } of kept.pagesIn(span)) {
-      this.add(clipped(page, span));
+      this.add(clipPageToSpan(page, span));
       oldest = Math.min(readAt, oldest ?? readAt);
       await yieldIfDue();
       if (this.isFull || signal?.aborted) {

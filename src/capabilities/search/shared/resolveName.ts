@@ -4,7 +4,7 @@ import type { CallOptions, RangeResult } from '../../../core/base/keyValue';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import type { Deletion } from '../../../core/keyspace/deletedKeys';
 import { keyText } from '../../../core/keyspace/keyText';
-import { readPast } from '../../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { walkValues } from '../../../core/keyspace/walkValues';
 import { nearestName } from '../../../core/kubernetes/nearestName';
 import { pluralOf } from '../../../core/kubernetes/objectKinds';
@@ -379,7 +379,7 @@ class Lookup {
     for (const registry of await usedRegistries(reader, this.options)) {
       const deletions = await this.deleted(`${registry}/${definitions}`);
       for (const { key, revision } of deletions.slice(0, maxDeletedDefinitions)) {
-        const last = await readPast(reader, key, { ...this.options, revision: revision - 1n });
+        const last = await readKeyAtRevision(reader, key, { ...this.options, revision: revision - 1n });
         if (typeof last === 'object') {
           found.push(...definedDirectory(registry, last, type));
         }

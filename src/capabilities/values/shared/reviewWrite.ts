@@ -12,7 +12,7 @@ import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../../core/kubernetes/formatChanges';
 import { type FieldPath, isJsonObject, type JsonObject, pathText, textAt } from '../../../core/kubernetes/json';
 import { placeOfKey } from '../../../core/kubernetes/objectKinds';
-import { type Omission, omissionsOf } from '../../../core/kubernetes/omittedFields';
+import { findOmittedFields, type Omission } from '../../../core/kubernetes/omittedFields';
 import type { Validation } from '../../../core/kubernetes/refusal';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 import { validateInThread } from '../../../core/kubernetes/textThread';
@@ -205,7 +205,7 @@ async function remarksAbout(
       return { level: 'refused', code, path, sentence };
     }),
     ...(stored ? [] : removedVersion(object)),
-    ...omissionsOf(object, stored).map(remarkOf),
+    ...findOmittedFields(object, stored).map(remarkOf),
     ...unchecked.map(
       ({ path, reason }): Remark => ({ level: 'unchecked', code: 'notChecked', path, sentence: uncheckedText(reason) }),
     ),

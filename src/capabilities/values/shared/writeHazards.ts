@@ -19,10 +19,10 @@ import { kindOfResource } from '../../../core/kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../../core/kubernetes/registryObjects';
 import { type Address, addressesOfService } from '../../../core/kubernetes/serviceAddresses';
 import { validateInThread } from '../../../core/kubernetes/textThread';
-import { type AddressConflict, findConflicts } from '../../../core/writes/addressConflicts';
+import { type AddressConflict, findAddressConflicts } from '../../../core/writes/addressConflicts';
 import { withCurrentStates } from '../../../core/writes/changePlan';
 import { whatItDependsOn } from '../../../core/writes/objectLinks';
-import type { Returning } from '../../../core/writes/returningObject';
+import type { ReturningObject } from '../../../core/writes/returningObject';
 import { isReadByApiServer } from '../../../core/writes/runningApiServers';
 import { namesOf, quoted } from '../../../report/keyInput';
 import type { AtRest, OpenedValue } from '../../encryption/shared/atRestValues';
@@ -76,7 +76,7 @@ export class WriteHazards {
   private readonly undecodable: Uint8Array[] = [];
   private readonly compressed: Uint8Array[] = [];
   private readonly invalid: Uint8Array[] = [];
-  private readonly services: Returning<readonly Address[]>[] = [];
+  private readonly services: ReturningObject<readonly Address[]>[] = [];
   private readonly children = new Map<
     string,
     { readonly key: Uint8Array; readonly prefix: string; readonly keys: Uint8Array[] }
@@ -197,7 +197,7 @@ export class WriteHazards {
   }
 
   /** Only new addresses are checked, so that a Service that already shares one can still be changed. */
-  private addService(service: Returning<readonly Address[]>, held: readonly Address[]): void {
+  private addService(service: ReturningObject<readonly Address[]>, held: readonly Address[]): void {
     const { key, place, facts } = service;
     const added = facts.filter(({ text }) => !held.some(each => each.text === text));
     this.services.push({ ...service, facts: added });
@@ -281,7 +281,7 @@ export class WriteHazards {
     const changed = this.services.filter(({ facts }) => facts.length > 0);
     const keys = changed.map(({ key }) => key);
     const { conflicts: withStored = [], isComplete = false } =
-      (await unlessDenied(findConflicts({ reader, codec }, changed, new Set(keys.map(keyText)), options))) ?? {};
+      (await unlessDenied(findAddressConflicts({ reader, codec }, changed, new Set(keys.map(keyText)), options))) ?? {};
     const conflicts = [...withStored, ...this.duplicates];
     const [first] = conflicts;
     if (first) {

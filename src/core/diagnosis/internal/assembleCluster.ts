@@ -1,7 +1,7 @@
 /** Puts the members together to a cluster, and decides from the evidence which of them run. */
 
 import { hasCode } from '../../base/errors';
-import type { Cluster, Failure, RunState } from '../diagnosedCluster';
+import type { DiagnosedCluster, Failure, RunState } from '../diagnosedCluster';
 import {
   currentRun,
   hasHeardPeer,
@@ -14,17 +14,17 @@ import {
 } from '../diagnosedCluster';
 import type { Evidence } from '../evidence';
 import { isAfter, minute, second } from '../evidence';
-import type { Member } from '../knownMember';
+import type { KnownMember } from '../knownMember';
 import { absenceOf } from '../knownMember';
 import { chooseMainAnswer } from '../liveAnswer';
 import { preventsStart } from '../memberDirectory';
-import type { Run } from '../memberRun';
-import { endOf, isLeaderless, lastAbout, lastOf, signalsOf } from '../memberRun';
+import type { MemberRun } from '../memberRun';
+import { findExitLine, findLastSignal, isLeaderless, lastAbout, signalsOf } from '../memberRun';
 import { findMembers } from './findMembers';
 import { judgeReports } from './logs/currentLines';
 import type { ReadFile } from './readDiagnostics';
 
-export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
+export function assembleCluster(files: readonly ReadFile[], now: number): DiagnosedCluster {
   const main = chooseMainAnswer(files.flatMap(({ inquiry }) => inquiry?.answer ?? []));
   const members = findMembers(files, main);
   const failures = members.flatMap(member => failuresOf(member, members));
@@ -59,11 +59,15 @@ export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
   };
 }
 
-function judgeQuorum({ main, voters, runStates }: Pick<Cluster, 'main' | 'voters' | 'runStates'>): Cluster['quorum'] {
+function judgeQuorum({
+  main,
+  voters,
+  runStates,
+}: Pick<DiagnosedCluster, 'main' | 'voters' | 'runStates'>): DiagnosedCluster['quorum'] {
   if (main?.hasLeader) {
     return 'kept';
   }
-  const count = (state: RunState, members: Iterable<Member> = runStates.keys()) =>
+  const count = (state: RunState, members: Iterable<KnownMember> = runStates.keys()) =>
     [...members].filter(member => runStates.get(member) === state).length;
   if (voters !== undefined && count('down', voters) >= voters.length / 2) {
     return 'lost';
@@ -75,7 +79,7 @@ function judgeQuorum({ main, voters, runStates }: Pick<Cluster, 'main' | 'voters
 }
 
 /** Returns the state by the answer of a member and the probe of its node; undefined if they do not show it. */
-function stateNow(member: Member, failures: readonly Failure[]): RunState | undefined {
+function stateNow(member: KnownMember, failures: readonly Failure[]): RunState | undefined {
   const { answer, refusal, silence, node } = member;
   if (answer) {
     return answer.hasLeader ? 'serving' : 'leaderless';
@@ -90,7 +94,7 @@ function stateNow(member: Member, failures: readonly Failure[]): RunState | unde
   return isUnresponsive(member) && stateInLogs(member, failures) === 'serving' ? 'unknown' : undefined;
 }
 
-function stateInFiles({ files, runs }: Member): RunState | undefined {
+function stateInFiles({ files, runs }: KnownMember): RunState | undefined {
   const directories = files.flatMap(({ directory }) => directory ?? []);
   // A member that was replaced runs beside its old directory.
   if (
@@ -108,9 +112,9 @@ function stateInFiles({ files, runs }: Member): RunState | undefined {
   return hasLeader ? 'serving' : 'leaderless';
 }
 
-function failuresOf(from: Member, members: readonly Member[]): readonly Failure[] {
+function failuresOf(from: KnownMember, members: readonly KnownMember[]): readonly Failure[] {
   const run = currentRun(from);
-  if (!run || endOf(run)) {
+  if (!run || findExitLine(run)) {
     return [];
   }
   return signalsOf(run, 'peerFailed').flatMap(signal => {
@@ -133,12 +137,12 @@ function failuresOf(from: Member, members: readonly Member[]): readonly Failure[
 }
 
 /** Returns true if a member has started and joined after a line of a different log, which was copied earlier. */
-function hasReturned(member: Member, { time }: Evidence): boolean {
+function hasReturned(member: KnownMember, { time }: Evidence): boolean {
   const run = currentRun(member);
-  return time > 0 && run !== undefined && run.from > time && lastOf(run, 'ready') !== undefined;
+  return time > 0 && run !== undefined && run.from > time && findLastSignal(run, 'ready') !== undefined;
 }
 
-function stateInLogs(member: Member, failures: readonly Failure[]): RunState {
+function stateInLogs(member: KnownMember, failures: readonly Failure[]): RunState {
   const run = currentRun(member);
   const ports = member.files.flatMap(({ port }) => port ?? []);
   const gone = failures.filter(
@@ -151,7 +155,7 @@ function stateInLogs(member: Member, failures: readonly Failure[]): RunState {
   const isGone = gone.some(({ signal }) =>
     signal.reason === 'closed' ? !run && signal.count < 5 : !run || signal.last.time > run.to + second,
   );
-  if (endOf(run) || isGone || (ports.length > 0 && ports.every(({ state }) => state === 'refused'))) {
+  if (findExitLine(run) || isGone || (ports.length > 0 && ports.every(({ state }) => state === 'refused'))) {
     return 'down';
   }
   if (!run) {
@@ -160,36 +164,36 @@ function stateInLogs(member: Member, failures: readonly Failure[]): RunState {
   if (isLeaderless(run)) {
     return 'leaderless';
   }
-  return lastOf(run, 'ready', 'elected') || (!run.hasStart && hasLeaderSigns(run)) ? 'serving' : 'starting';
+  return findLastSignal(run, 'ready', 'elected') || (!run.hasStart && hasLeaderSigns(run)) ? 'serving' : 'starting';
 }
 
 /** Without a leader, a member campaigns every few seconds. */
-function hasLeaderSigns(run: Run): boolean {
+function hasLeaderSigns(run: MemberRun): boolean {
   return (
     run.to - run.from > 10 * second ||
-    lastOf(run, 'slowRequest', 'lateHeartbeat', 'compacted', 'applyFailed') !== undefined
+    findLastSignal(run, 'slowRequest', 'lateHeartbeat', 'compacted', 'applyFailed') !== undefined
   );
 }
 
 /** In an excerpt, a member whose reads wait while it fails to reach two others is one of three. */
-function stalledVoters(failures: readonly Failure[]): readonly Member[] | undefined {
+function stalledVoters(failures: readonly Failure[]): readonly KnownMember[] | undefined {
   const stalled = failures.filter(({ from, signal }) =>
-    isAfter(lastOf(currentRun(from), 'readRetry', 'readTimeout', 'noLeader'), signal.first),
+    isAfter(findLastSignal(currentRun(from), 'readRetry', 'readTimeout', 'noLeader'), signal.first),
   );
   const all = [...new Set(stalled.flatMap(({ from, to }) => [from, to]))];
   return all.length === 3 ? all : undefined;
 }
 
-function votersOf(members: readonly Member[]): readonly Member[] | undefined {
+function votersOf(members: readonly KnownMember[]): readonly KnownMember[] | undefined {
   const withIds = (ids: readonly string[]) => [...new Set(ids.flatMap(id => memberWithId({ members }, id) ?? []))];
   // A member that does not start has an old list, or none.
   const runs = members
     .flatMap(({ runs: own }) => own.slice(-2))
-    .sort((a, b) => Number(!endOf(a)) - Number(!endOf(b)) || a.to - b.to);
+    .sort((a, b) => Number(!findExitLine(a)) - Number(!findExitLine(b)) || a.to - b.to);
   const configured = runs.findLast(
     run => run.voters?.length && !(run.voters.length === 1 && hasHeardPeer(run)),
   )?.voters;
-  const asking = runs.findLast(run => lastOf(run, 'voteRequest'));
+  const asking = runs.findLast(run => findLastSignal(run, 'voteRequest'));
   const asked = asking && [asking.id ?? '', ...signalsOf(asking, 'voteRequest').map(({ peer }) => peer)];
   const printed = members.filter(({ listed }) => listed && !listed.isLearner);
   const stored = members

@@ -1,25 +1,28 @@
 /** Turns answers, nodes and causes into the state of each member. */
 
 import { decideMemberState, type MemberObservation, type MemberState } from '../../health/memberState';
-import { type Cluster, isUnresponsive } from '../diagnosedCluster';
+import { type DiagnosedCluster, isUnresponsive } from '../diagnosedCluster';
 import { type CauseId, type Finding, hasObstacle, lossesOfData } from '../finding';
-import type { Member } from '../knownMember';
-import { findDifferentData, findListing, findMemberList, isFounder, isRelated, isReset } from '../membership';
+import type { KnownMember } from '../knownMember';
+import { findDifferentData, findListing, findMemberList, isRelated, isReset, servesEmptyCluster } from '../membership';
 
 /**
  * Returns the state of each member that is listed, has answered, or whose node was probed. Without a member list, the
  * logs say who the members are.
  */
-export function decideStates(cluster: Cluster, causes: readonly Finding[]): ReadonlyMap<Member, MemberState> {
+export function decideStates(
+  cluster: DiagnosedCluster,
+  causes: readonly Finding[],
+): ReadonlyMap<KnownMember, MemberState> {
   const different = findDifferentData(cluster);
   const hasList = findMemberList(cluster) !== undefined;
-  const isMember = (member: Member) => {
+  const isMember = (member: KnownMember) => {
     if (member.node || member.answer) {
       return true;
     }
     return hasList ? findListing(cluster, member) !== 'unlisted' : (cluster.voters?.includes(member) ?? true);
   };
-  const observe = (member: Member): MemberObservation => ({
+  const observe = (member: KnownMember): MemberObservation => ({
     listing: classifyListing(cluster, causes, member),
     hasStarted: member.listed?.name !== '',
     answer: classifyAnswer(cluster, member),
@@ -29,11 +32,15 @@ export function decideStates(cluster: Cluster, causes: readonly Finding[]): Read
   return new Map(cluster.members.filter(isMember).map(member => [member, decideMemberState(observe(member))]));
 }
 
-function hasCause(causes: readonly Finding[], member: Member, ids: readonly CauseId[]): boolean {
+function hasCause(causes: readonly Finding[], member: KnownMember, ids: readonly CauseId[]): boolean {
   return causes.some(({ id, members }) => ids.includes(id) && members.includes(member));
 }
 
-function classifyListing(cluster: Cluster, causes: readonly Finding[], member: Member): MemberObservation['listing'] {
+function classifyListing(
+  cluster: DiagnosedCluster,
+  causes: readonly Finding[],
+  member: KnownMember,
+): MemberObservation['listing'] {
   const listing = findListing(cluster, member);
   const wasRemoved = hasCause(causes, member, ['member-removed']);
   if (listing === 'unlisted') {
@@ -43,7 +50,7 @@ function classifyListing(cluster: Cluster, causes: readonly Finding[], member: M
   return wasRemoved && !findMemberList(cluster) ? 'unlisted' : listing;
 }
 
-function classifyAnswer({ runStates, main }: Cluster, member: Member): MemberObservation['answer'] {
+function classifyAnswer({ runStates, main }: DiagnosedCluster, member: KnownMember): MemberObservation['answer'] {
   const { answer, refusal } = member;
   if (answer) {
     return answer.hasLeader ? 'serves' : 'noQuorum';
@@ -65,9 +72,13 @@ function classifyAnswer({ runStates, main }: Cluster, member: Member): MemberObs
   return runState === 'leaderless' ? 'noQuorum' : 'notAsked';
 }
 
-function findFaultInData(cluster: Cluster, causes: readonly Finding[], member: Member): MemberObservation['data'] {
+function findFaultInData(
+  cluster: DiagnosedCluster,
+  causes: readonly Finding[],
+  member: KnownMember,
+): MemberObservation['data'] {
   const { answer, node } = member;
-  if (isFounder(cluster, member)) {
+  if (servesEmptyCluster(cluster, member)) {
     return 'emptyCluster';
   }
   if (hasCause(causes, member, ['restored-alone']) || (answer && hasCause(causes, member, ['cluster-id-mismatch']))) {
@@ -85,7 +96,7 @@ function findFaultInData(cluster: Cluster, causes: readonly Finding[], member: M
   return hasCause(causes, member, lossesOfData) || (lacksLog && !hasObstacle(causes, member)) ? 'unusable' : undefined;
 }
 
-function classifyNode(cluster: Cluster, member: Member): MemberObservation['node'] {
+function classifyNode(cluster: DiagnosedCluster, member: KnownMember): MemberObservation['node'] {
   if (isReset(cluster, member)) {
     return 'reset';
   }

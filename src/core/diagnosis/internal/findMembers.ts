@@ -5,15 +5,15 @@ import { withoutUsers } from '../../kubernetes/hideCredentials';
 import { addressOf, hostOf } from '../../nodes/urlParts';
 import type { SnapshotMember } from '../../snapshot/snapshotDescription';
 import type { Evidence } from '../evidence';
-import { flagOf, initialClusterOf, type Member, maxMembers, ownPeerUrl, peerUrlOf } from '../knownMember';
+import { flagOf, initialClusterOf, type KnownMember, maxMembers, ownPeerUrl, peerUrlOf } from '../knownMember';
 import type { LiveAnswer } from '../liveAnswer';
-import { endOf, joinedRuns, type Run, signalsOf } from '../memberRun';
+import { findExitLine, joinedRuns, type MemberRun, signalsOf } from '../memberRun';
 import { findNodeFolder, folderOf } from './bundleLayouts';
 import { type ListedMember, membersInError } from './files/pastedOutput';
 import type { ReadFile } from './readDiagnostics';
 
 /** @param main The answer whose member list counts. */
-export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undefined): readonly Member[] {
+export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undefined): readonly KnownMember[] {
   const roll = new Roll();
   roll.addProbed(files, main);
   const runs = files.flatMap(file => file.runs.map(run => ({ run, name: nameInFile(run, file.runs) })));
@@ -46,7 +46,7 @@ export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undef
     member.runs = inOrder(member.runs);
     const last = member.runs.at(-1);
     // A quiet log says as much as a busy one: its last errors are that old.
-    if (member.node?.isRunning && last && last.to > 0 && !endOf(last)) {
+    if (member.node?.isRunning && last && last.to > 0 && !findExitLine(last)) {
       last.to = Math.max(last.to, member.node.probedAt);
     }
   }
@@ -63,21 +63,21 @@ export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undef
 }
 
 /** A start that fails early does not name its member, but the others in its file do. */
-function nameInFile(run: Run, all: readonly Run[]): string | undefined {
+function nameInFile(run: MemberRun, all: readonly MemberRun[]): string | undefined {
   const same = all.filter(({ origin, flags }) => origin === run.origin && flags.has('name'));
   const before = same.findLast(each => all.indexOf(each) <= all.indexOf(run));
   return (before ?? same[0])?.flags.get('name');
 }
 
-function inOrder(runs: readonly Run[]): Run[] {
-  const ordered: Run[] = [];
+function inOrder(runs: readonly MemberRun[]): MemberRun[] {
+  const ordered: MemberRun[] = [];
   // A run without times has ended before it could log any, so it is probably the last.
-  const byTime = (a: Run, b: Run) => (a.from || Number.MAX_VALUE) - (b.from || Number.MAX_VALUE);
-  const byClock = (a: Run, b: Run) =>
+  const byTime = (a: MemberRun, b: MemberRun) => (a.from || Number.MAX_VALUE) - (b.from || Number.MAX_VALUE);
+  const byClock = (a: MemberRun, b: MemberRun) =>
     a.file !== b.file && a.firstClock && b.firstClock ? a.firstClock.localeCompare(b.firstClock) : 0;
   for (const run of runs.toSorted((a, b) => byTime(a, b) || byClock(a, b))) {
     const before = ordered.at(-1);
-    const continues = before && !run.hasStart && (!endOf(before) || run.lines < 3);
+    const continues = before && !run.hasStart && (!findExitLine(before) || run.lines < 3);
     ordered.splice(ordered.length - Number(continues === true), 1, continues ? joinedRuns(before, run) : run);
   }
   return ordered;
@@ -95,11 +95,11 @@ function mentions(path: string, name: string): boolean {
 }
 
 class Roll {
-  readonly members: Member[] = [];
+  readonly members: KnownMember[] = [];
   /** The members that have answered, by the names of their inquiries. */
-  private readonly asked = new Map<string, Member>();
+  private readonly asked = new Map<string, KnownMember>();
 
-  named(name: string, isNamed = true): Member {
+  named(name: string, isNamed = true): KnownMember {
     const known = this.members.find(each => each.name === name);
     const member = known ?? { name, isNamed, ids: new Set(), runs: [], files: [] };
     if (!known && this.members.length < maxMembers) {
@@ -109,7 +109,7 @@ class Roll {
   }
 
   /** Returns the member of the node from which a file was fetched. A container of Docker can be a different one. */
-  onNode(file: string): Member | undefined {
+  onNode(file: string): KnownMember | undefined {
     const member = this.members.find(({ node }) => node && file.startsWith(node.folder));
     return member?.node?.launcher &&
       file.startsWith(`${member.node.folder}docker/`) &&
@@ -195,7 +195,7 @@ class Roll {
 
   addEmptyNodes(files: readonly ReadFile[]): void {
     for (const { name: folder, emptyNode } of files) {
-      const isOwner = (member: Member) => {
+      const isOwner = (member: KnownMember) => {
         const host = hostOf(peerUrlOf(member));
         return member.name === emptyNode?.hostname || (!isLoopback(host) && emptyNode?.addresses.includes(host));
       };
@@ -206,12 +206,12 @@ class Roll {
     }
   }
 
-  withId(id: string | undefined): Member | undefined {
+  withId(id: string | undefined): KnownMember | undefined {
     return id === undefined ? undefined : this.members.find(({ ids }) => ids.has(id));
   }
 
   /** Returns the member with a peer URL, or adds one. */
-  at(url: string): Member {
+  at(url: string): KnownMember {
     const isSame = (other: string | undefined) => addressOf(other) === addressOf(url);
     const name = this.members.flatMap(initialClusterOf).find(([, each]) => isSame(each))?.[0];
     const known =
@@ -222,12 +222,12 @@ class Roll {
     return member;
   }
 
-  addRow(row: ListedMember, owner?: Member): void {
+  addRow(row: ListedMember, owner?: KnownMember): void {
     const member = owner ?? this.withId(row.id) ?? (row.name ? this.named(row.name) : this.at(row.peerUrl));
     Object.assign(member, { listed: row, listedUrl: row.peerUrl }).ids.add(row.id);
   }
 
-  addRun(member: Member, run: Run): void {
+  addRun(member: KnownMember, run: MemberRun): void {
     member.runs.push(run);
     if (run.id !== undefined) {
       member.ids.add(run.id);
@@ -251,10 +251,10 @@ class Roll {
     return member !== undefined;
   }
 
-  ownerOfRun({ id, file, origin }: Run, isOnlyLog: boolean): Member {
+  ownerOfRun({ id, file, origin }: MemberRun, isOnlyLog: boolean): KnownMember {
     const folder = findNodeFolder(file);
     const path = `${file}/${origin}`;
-    const isCompatible = ({ ids }: Member) => id === undefined || ids.size === 0;
+    const isCompatible = ({ ids }: KnownMember) => id === undefined || ids.size === 0;
     const neighbors = this.members.filter(member => this.placesOf(member).some(place => place.startsWith(folder)));
     const [neighbor] =
       neighbors.length === 1 && !neighbors[0]?.runs.some(run => run.file === file && run.origin !== origin)
@@ -275,7 +275,7 @@ class Roll {
   }
 
   /** Returns the member that a file names, or else the only one in the nearest folder that has any. */
-  ownerOfFile(file: ReadFile): Member | undefined {
+  ownerOfFile(file: ReadFile): KnownMember | undefined {
     const { name, port, metrics, directory, settings, certificates } = file;
     if (port) {
       const host = hostOf(port.url);
@@ -291,7 +291,7 @@ class Roll {
       return listed ?? (known.length === 1 && !known[0]?.answer ? known[0] : this.named(endpoint, false));
     }
     const named = this.withId(metrics?.id) ?? this.members.filter(each => mentions(name, each.name)).at(-1);
-    let near: readonly Member[] = [];
+    let near: readonly KnownMember[] = [];
     for (let folder = name; near.length === 0 && folder !== ''; ) {
       folder = folderOf(folder.slice(0, -1));
       near = this.members.filter(member => this.placesOf(member).some(place => place.startsWith(folder)));
@@ -373,12 +373,12 @@ class Roll {
     }
   }
 
-  private placesOf({ runs, files }: Member): readonly string[] {
+  private placesOf({ runs, files }: KnownMember): readonly string[] {
     return [...new Set([...runs.map(({ file }) => file), ...files.map(({ name }) => name)])];
   }
 }
 
 /** An address that several members advertise identifies none of them. */
-function onlyOne(members: readonly Member[]): Member | undefined {
+function onlyOne(members: readonly KnownMember[]): KnownMember | undefined {
   return members.length === 1 ? members[0] : undefined;
 }

@@ -10,7 +10,7 @@ import type { DiagnosticFile, UnreadReason } from '../diagnosticFile';
 import { type Evidence, factIn } from '../evidence';
 import type { Inquiry } from '../liveAnswer';
 import type { DataDirectory } from '../memberDirectory';
-import type { Run } from '../memberRun';
+import type { MemberRun } from '../memberRun';
 import type { PortAnswer } from '../probePort';
 import { readSettings, type SettingsFile } from '../settingsFile';
 import { maxManifest, readManifest, type StaticPod } from '../staticPodManifest';
@@ -30,8 +30,8 @@ export interface PastedMetrics extends MemberMetrics {
 /** What one file has. A text can have several of these, if it was pasted. */
 export interface ReadFile {
   readonly name: string;
-  readonly runs: readonly Run[];
-  readonly programs?: readonly Run[] | undefined;
+  readonly runs: readonly MemberRun[];
+  readonly programs?: readonly MemberRun[] | undefined;
   readonly errors?: readonly LoggedError[];
   readonly signs?: PasteSigns;
   /** True if it has nothing but errors of an unknown program. */

@@ -1,12 +1,12 @@
 /** The errors and the last lines that an answer would lack, because no rule has used them. */
 
-import { type Cluster, currentRun } from '../diagnosedCluster';
+import { currentRun, type DiagnosedCluster } from '../diagnosedCluster';
 import type { Evidence } from '../evidence';
-import type { Run } from '../memberRun';
+import type { MemberRun } from '../memberRun';
 import { generalize, type LoggedError } from './logs/loggedErrors';
 
 /** Returns the last line of a process, whatever it says. */
-export function findLastLine({ files }: Cluster, run: Run | undefined): Evidence | undefined {
+export function findLastLine({ files }: DiagnosedCluster, run: MemberRun | undefined): Evidence | undefined {
   const { errors = [] } = files.find(({ runs, name }) => name === run?.file && runs.length > 0) ?? {};
   return errors.findLast(({ kind, origin }) => kind === 'last' && origin === run?.origin)?.line;
 }
@@ -15,7 +15,7 @@ export function findLastLine({ files }: Cluster, run: Run | undefined): Evidence
  * Returns each distinct error once: first the last lines of the members that do not run, then the newest.
  * @param quoted The lines that the answer already has, as they are shown.
  */
-export function listUnquotedErrors(cluster: Cluster, quoted: readonly Evidence[]): readonly LoggedError[] {
+export function listUnquotedErrors(cluster: DiagnosedCluster, quoted: readonly Evidence[]): readonly LoggedError[] {
   const hasOwnLog = cluster.members.some(({ runs }) => runs.length > 0);
   const logged = cluster.files.flatMap(({ errors = [] }) => errors.toReversed());
   const lastLines = logged.filter(error => error.kind === 'last' && isOfStoppedMember(cluster, error));
@@ -39,8 +39,8 @@ export function listUnquotedErrors(cluster: Cluster, quoted: readonly Evidence[]
   return [...distinct.values()].filter(({ gist }) => !shown.some(text => text.includes(gist)));
 }
 
-function isOfStoppedMember({ members, runStates }: Cluster, { line, origin }: LoggedError): boolean {
-  const isOwnRun = (run: Run | undefined) => run?.file === line.file && run.origin === origin;
+function isOfStoppedMember({ members, runStates }: DiagnosedCluster, { line, origin }: LoggedError): boolean {
+  const isOwnRun = (run: MemberRun | undefined) => run?.file === line.file && run.origin === origin;
   const member = members.find(({ runs }) => runs.some(isOwnRun));
   if (!member) {
     return members.every(({ runs }) => runs.length === 0);

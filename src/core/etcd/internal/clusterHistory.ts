@@ -9,7 +9,7 @@ import { withSignal } from '../../base/abortSignals';
 import { digestOf } from '../../base/checksums';
 import { Emitter } from '../../base/emitter';
 import { EtcdscopeError, hasCode, throwUnless } from '../../base/errors';
-import { type KeyValue, later } from '../../base/keyValue';
+import { type KeyValue, laterRevision } from '../../base/keyValue';
 import { RevisionClock } from '../../keyspace/revisionClock';
 import type { HistoryMark } from '../historyMark';
 import { statusMethod } from './clusterMessages';
@@ -233,9 +233,9 @@ export class ClusterHistory {
     if (revision > mark.revision || raftTerm > mark.raftTerm || otherEntries !== undefined) {
       this.mark = {
         clusterId,
-        revision: later(revision, mark.revision),
-        raftTerm: later(raftTerm, mark.raftTerm),
-        otherEntries: later(otherEntries, mark.otherEntries),
+        revision: laterRevision(revision, mark.revision),
+        raftTerm: laterRevision(raftTerm, mark.raftTerm),
+        otherEntries: laterRevision(otherEntries, mark.otherEntries),
       };
     }
   }

@@ -24,7 +24,7 @@ import { EtcdscopeError, hasCode } from '../../base/errors';
 import { type KeyRange, prefixEnd } from '../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
-import { isBelow } from '../../keyspace/spans';
+import { isBeforeRangeEnd } from '../../keyspace/spans';
 
 const root = bytesFromText('/');
 /** kine creates this key when it starts. */
@@ -120,7 +120,7 @@ export class KineReader implements KeyspaceReader {
   private async keysIn(range: KeyRange, reading: Reading): Promise<readonly KeyValue[]> {
     const { keyValues } = await this.list(directoryAround(range), reading);
     const { key, rangeEnd = key } = range;
-    const end = firstNotBefore(at => isBelow((keyValues[at] as KeyValue).key, rangeEnd), keyValues.length);
+    const end = firstNotBefore(at => isBeforeRangeEnd((keyValues[at] as KeyValue).key, rangeEnd), keyValues.length);
     return keyValues.slice(indexOf(keyValues, key), end);
   }
 

@@ -1,7 +1,7 @@
 import { emptyBytes, latin1FromBytes } from '../../base/bytes';
 import { prefixRange } from '../../base/keyRange';
-import { later } from '../../base/keyValue';
-import { clippedTo, readTogether, unitedSpans } from '../../keyspace/limitedReader';
+import { laterRevision } from '../../base/keyValue';
+import { clipSpansToRange, readRangesInBatches, unitedSpans } from '../../keyspace/limitedReader';
 import { oldestRevision } from '../../keyspace/oldestRevision';
 import type { Span } from '../../keyspace/spans';
 import { maxPastRevisions, type ReadWrites, type Write, type WriteSpan } from '../../keyspace/writeHistory';
@@ -24,7 +24,7 @@ export async function liveWrites(
   const readable = asked.since !== undefined && asked.since > oldest ? asked.since : oldest;
   // The server reads up to its newest revision, wherever the span ends.
   const affordable = revision - maxPastRevisions;
-  const since = later(readable, affordable < until ? affordable : until);
+  const since = laterRevision(readable, affordable < until ? affordable : until);
   const takeEvent = (event: WatchEvent): void => {
     const { type, key, value, modRevision, lease, previous } = event;
     take({
@@ -40,7 +40,8 @@ export async function liveWrites(
       progress?.(Number(modRevision - since) / Number(until - since));
     }
   };
-  const watched = within && since < until ? await joinSpans(source, clippedTo(within, range), signal) : undefined;
+  const watched =
+    within && since < until ? await joinSpans(source, clipSpansToRange(within, range), signal) : undefined;
   const past = { ...range, startRevision: since + 1n, previous: true, within: watched };
   const isConfirmed = since >= until || (await readEvents(source, past, until, takeEvent, signal));
   if (since > readable) {
@@ -65,7 +66,7 @@ async function joinSpans(
   signal: AbortSignal | undefined,
 ): Promise<readonly Span[] | undefined> {
   const gaps = spans.slice(1).map(({ key }, index) => ({ key: (spans[index] as Span).rangeEnd, rangeEnd: key }));
-  const counts = await readTogether(
+  const counts = await readRangesInBatches(
     source,
     gaps.map(gap => ({ ...gap, countOnly: true })),
     { signal },

@@ -43,8 +43,8 @@ const maxRefusalBytes = 2000;
  *
  * @throws {EtcdscopeError} a `connection.…` or `tls.…` code; facts `endpoint` and, if applicable, `stage` (`tcp`,
  * `tls`, `http2`), `isAccepted` (set if the server is silent after it has accepted the connection), `reason` (the code
- * of the system or of OpenSSL), those of `findDistrust` and `findClientFlaws`, `alert`, `answer` (`http1`, `noHttp2`,
- * `closed`, `closedAfterHandshake`, `mayRequireCertificate`, `unknown`); `cancelled` if the signal fires.
+ * of the system or of OpenSSL), those of `verifyServerCertificate` and `findClientFlaws`, `alert`, `answer` (`http1`,
+ * `noHttp2`, `closed`, `closedAfterHandshake`, `mayRequireCertificate`, `unknown`); `cancelled` if the signal fires.
  */
 export async function reach(endpoint: Target, tls: TlsMaterial, options: ReachOptions): Promise<void> {
   throwIfAborted(options.signal);

@@ -2,8 +2,8 @@ import { startsWithBytes } from '../../base/bytes';
 import type { Delimiters } from '../../keyspace/delimiters';
 import { nextDelimiter } from '../../keyspace/delimiters';
 import type { KeySize } from '../../keyspace/keyspaceReader';
-import type { Area, PrefixTotals, Totals } from '../spaceTotals';
-import { nothing } from '../spaceTotals';
+import type { PrefixTotals, SpaceArea, SpaceTotals } from '../spaceTotals';
+import { emptyTotals } from '../spaceTotals';
 
 /** How many parts of an area are kept for each measure. */
 const maxParts = 40;
@@ -22,12 +22,12 @@ const maxPrefixDepth = 3;
 /** The maximum length of a key that is kept, in bytes. A longer one counts for its prefix. */
 const maxKeyLength = 1024;
 
-type Sum = { -readonly [Name in keyof Totals]: Totals[Name] };
+type Sum = { -readonly [Name in keyof SpaceTotals]: SpaceTotals[Name] };
 type Measures = Pick<Sum, 'bytes' | 'writes' | 'past'>;
 
 interface OpenArea extends Sum {
   readonly key: Uint8Array;
-  parts: Area[];
+  parts: SpaceArea[];
   readonly rest: Sum;
   /** Keys that are no larger, and that were not written more often, cannot be among the kept parts. */
   smallest: Measures;
@@ -56,7 +56,7 @@ export class SpaceTree {
       addTo(area.rest, totals);
     } else {
       // The key shares the memory of its page.
-      this.addPart(area, { key: key.slice(), isPrefix: false, ...totals, parts: [], rest: nothing });
+      this.addPart(area, { key: key.slice(), isPrefix: false, ...totals, parts: [], rest: emptyTotals });
     }
     addTo(area, totals);
   }
@@ -70,7 +70,7 @@ export class SpaceTree {
   }
 
   /** Returns the whole keyspace. Nothing can be added afterwards. */
-  finish(): Area {
+  finish(): SpaceArea {
     while (this.open.length > 1) {
       this.close();
     }
@@ -107,7 +107,7 @@ export class SpaceTree {
     addTo(parent, totals);
   }
 
-  private addPart(area: OpenArea, part: Area): void {
+  private addPart(area: OpenArea, part: SpaceArea): void {
     area.parts.push(part);
     if (area.parts.length >= 4 * maxParts) {
       const kept = pruned(area.parts, area.rest);
@@ -122,7 +122,7 @@ export class SpaceTree {
 
   /** Merges all areas with a small share of everything so far. */
   private trim(): void {
-    const whole = { ...nothing };
+    const whole = { ...emptyTotals };
     for (const area of this.open) {
       addTo(whole, area);
     }
@@ -137,10 +137,10 @@ export class SpaceTree {
 }
 
 function openArea(key: Uint8Array): OpenArea {
-  return { key, ...nothing, parts: [], rest: { ...nothing }, smallest: { bytes: -1, writes: -1, past: -1 } };
+  return { key, ...emptyTotals, parts: [], rest: { ...emptyTotals }, smallest: { bytes: -1, writes: -1, past: -1 } };
 }
 
-function addTo(sum: Sum, { keys, bytes, writes, past }: Totals): void {
+function addTo(sum: Sum, { keys, bytes, writes, past }: SpaceTotals): void {
   sum.keys += keys;
   sum.bytes += bytes;
   sum.writes += writes;
@@ -148,7 +148,7 @@ function addTo(sum: Sum, { keys, bytes, writes, past }: Totals): void {
 }
 
 /** Keeps the parts with the most of each measure, and adds the others to the rest. */
-function pruned(parts: readonly Area[], rest: Totals): Pick<Area, 'parts' | 'rest'> {
+function pruned(parts: readonly SpaceArea[], rest: SpaceTotals): Pick<SpaceArea, 'parts' | 'rest'> {
   const bySize = parts.toSorted((a, b) => b.bytes - a.bytes);
   if (parts.length <= maxParts) {
     return { parts: bySize, rest: { ...rest } };
@@ -162,17 +162,21 @@ function pruned(parts: readonly Area[], rest: Totals): Pick<Area, 'parts' | 'res
 }
 
 /** Removes the areas on all levels that have a small share of the whole by each measure. */
-function withoutSmall(area: Area, whole: Totals): Area {
-  const hasShare = ({ bytes, writes, past }: Totals, share: number) =>
+function withoutSmall(area: SpaceArea, whole: SpaceTotals): SpaceArea {
+  const hasShare = ({ bytes, writes, past }: SpaceTotals, share: number) =>
     bytes >= whole.bytes * share || writes >= whole.writes * share || past > whole.past * share;
   const largest = new Set(hasShare(area, visibleShare) ? area.parts.slice(0, minParts) : []);
   const kept = split(area.parts, area.rest, part => largest.has(part) || hasShare(part, smallestShare));
   return { ...area, parts: kept.parts.map(part => withoutSmall(part, whole)), rest: kept.rest };
 }
 
-function split(parts: readonly Area[], rest: Totals, isKept: (part: Area) => boolean): Pick<Area, 'parts' | 'rest'> {
+function split(
+  parts: readonly SpaceArea[],
+  rest: SpaceTotals,
+  isKept: (part: SpaceArea) => boolean,
+): Pick<SpaceArea, 'parts' | 'rest'> {
   const sum = { keys: rest.keys, bytes: rest.bytes, writes: rest.writes, past: rest.past };
-  const kept: Area[] = [];
+  const kept: SpaceArea[] = [];
   for (const part of parts) {
     if (isKept(part)) {
       kept.push(part);
@@ -183,7 +187,7 @@ function split(parts: readonly Area[], rest: Totals, isKept: (part: Area) => boo
   return { parts: kept, rest: sum };
 }
 
-function smallestOf(parts: readonly Area[]): Measures {
+function smallestOf(parts: readonly SpaceArea[]): Measures {
   const nth = (values: readonly number[]) => values.toSorted((a, b) => b - a)[maxParts - 1] ?? -1;
   return {
     bytes: nth(parts.map(({ bytes }) => bytes)),
@@ -192,6 +196,6 @@ function smallestOf(parts: readonly Area[]): Measures {
   };
 }
 
-function countAreas(parts: readonly Area[]): number {
+function countAreas(parts: readonly SpaceArea[]): number {
   return parts.reduce((sum, part) => sum + 1 + countAreas(part.parts), 0);
 }

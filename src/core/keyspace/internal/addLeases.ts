@@ -1,6 +1,6 @@
 import { batchesOf } from '../../base/collections';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import { type KeyspaceReader, keysTogether } from '../keyspaceReader';
+import { type KeyspaceReader, multiRangeLimits } from '../keyspaceReader';
 
 /**
  * Returns keys that were read with `keysOnly` from a range, with their leases: since 3.7, etcd omits these (see
@@ -16,7 +16,7 @@ export async function addLeases<Item extends KeyValue | undefined>(
   const unknown = keyValues.filter(keyValue => keyValue?.lease === 0n) as KeyValue[];
   const leases = new Map<KeyValue | undefined, bigint>();
   await Promise.all(
-    batchesOf(unknown, keysTogether).map(async batch => {
+    batchesOf(unknown, multiRangeLimits).map(async batch => {
       const requests = batch.map(({ key }) => ({ key, revision, keysOnly: true }));
       const results = await reader.ranges(requests, { signal });
       for (const [index, keyValue] of batch.entries()) {

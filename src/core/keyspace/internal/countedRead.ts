@@ -2,8 +2,8 @@ import { compareBytes } from '../../base/bytes';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import type { KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
-import { readTogether } from '../limitedReader';
-import { type CountedSpan, isBelow, type Span } from '../spans';
+import { readRangesInBatches } from '../limitedReader';
+import { type CountedSpan, isBeforeRangeEnd, type Span } from '../spans';
 
 /** The reader, revision and signal that all calls of one listing or walk share. */
 export interface ReadContext {
@@ -31,7 +31,7 @@ export async function readCounted(
   const { reader, revision, signal } = context;
   throwIfAborted(signal);
   const requests = reads.map((read): RangeRequest => ({ ...read, keysOnly: true, revision }));
-  const results = await readTogether(reader, requests, { signal });
+  const results = await readRangesInBatches(reader, requests, { signal });
   throwIfAborted(signal);
   for (const [index, result] of results.entries()) {
     checkCount(result, reads[index] as CountedRead);
@@ -93,7 +93,7 @@ export function checkOrder(keyValues: readonly KeyValue[], { key, rangeEnd }: Sp
     }
     before = keyValue.key;
   }
-  if (before && !isBelow(before, rangeEnd)) {
+  if (before && !isBeforeRangeEnd(before, rangeEnd)) {
     throw outOfOrder();
   }
 }

@@ -4,7 +4,7 @@ import { equalBytes, startsWithBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
 import { nextKey, prefixEnd } from '../../base/keyRange';
 import { childOfKey, type Level, type LevelChild, type LevelCursor, type Part } from '../levelChild';
-import { reaches, type Span } from '../spans';
+import { reachesRangeEnd, type Span } from '../spans';
 
 /** Parts with up to this many keys are read at once instead of split. */
 export const alwaysRead = 64;
@@ -45,7 +45,7 @@ export function groupKeys(
     if (next < keys.length) {
       items.push({ ...child, count: next - at });
       at = next;
-    } else if (keys.length === count || reaches(endOfChild(child), span.rangeEnd)) {
+    } else if (keys.length === count || reachesRangeEnd(endOfChild(child), span.rangeEnd)) {
       items.push(child);
       at = next;
     } else {

@@ -3,8 +3,8 @@ import { EtcdscopeError, hasCode, throwIfAborted } from '../../base/errors';
 import { nextKey } from '../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
-import { readTogether } from '../limitedReader';
-import { keysOfProbe, type PageSize } from '../pageSize';
+import { readRangesInBatches } from '../limitedReader';
+import { type PageSize, probePageSize } from '../pageSize';
 import { cutBetweenNames, type Span } from '../spans';
 import { checkCount, checkSameCount, readCounted } from './countedRead';
 import { Pace } from './pace';
@@ -97,7 +97,7 @@ export class RevisionWalk {
     // The server counts the whole range for its first page anyway. For a million keys, that takes longer than the page.
     const page = only && spans.length === 1 ? await readPage(context, only, size) : undefined;
     const counting = spans.map(span => ({ ...span, countOnly: true, revision }));
-    const results = page ? [page] : await readTogether(reader, counting, { signal });
+    const results = page ? [page] : await readRangesInBatches(reader, counting, { signal });
     throwIfAborted(signal);
     const rests = spans.map((span, index) => ({ ...span, count: results[index]?.count ?? 0 }));
     const walk = new RevisionWalk(context, revision ?? results[0]?.revision ?? 0n, rests, size);
@@ -240,7 +240,7 @@ export class RevisionWalk {
     const { key, rangeEnd, count, behind } = lane.rest;
     // As many pieces as for a large range.
     const pieces = cutBetweenNames({ first: known, rangeEnd, count: Number.POSITIVE_INFINITY }, key);
-    const peeked = this.context.keysOnly ? 1 : keysOfProbe;
+    const peeked = this.context.keysOnly ? 1 : probePageSize;
     const results = await readCounted(
       this.context,
       pieces.map(piece => ({ ...piece, limit: peeked })),
@@ -272,7 +272,7 @@ function joined(rests: readonly Rest[], max: number): Rest[] {
     const last = all.at(-1);
     if (last && last.count + rest.count <= max) {
       const probe =
-        last.count < keysOfProbe && rest.probe ? { ...rest.probe, count: last.count + rest.probe.count } : last.probe;
+        last.count < probePageSize && rest.probe ? { ...rest.probe, count: last.count + rest.probe.count } : last.probe;
       all[all.length - 1] = { key: last.key, probe, rangeEnd: rest.rangeEnd, count: last.count + rest.count };
     } else {
       all.push(rest);

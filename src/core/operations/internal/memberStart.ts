@@ -1,5 +1,5 @@
 import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
-import { spaceOf } from '../../health/memberSpace';
+import { memberSpaceOf } from '../../health/memberSpace';
 import { assumeSetup } from '../../nodes/distributions';
 import { usualDataDirectory } from '../../nodes/nodePaths';
 import type { NodeStep } from '../../nodes/nodeStep';
@@ -43,7 +43,7 @@ export function startOf(
   const pattern = clientUrls.find(url => url.startsWith('https:')) ?? clientUrls[0];
   const taken = [...peerUrls, ...remaining.flatMap(member => [...member.clientUrls, ...member.peerUrls])];
   const quotas = remaining
-    .map(spaceOf)
+    .map(memberSpaceOf)
     .flatMap(({ quota, quotaSource }) => (quotaSource === 'reported' && quota !== undefined ? [quota] : []));
   const endpoint = withFreePort(clientUrlLike(pattern, peerUrls[0]), taken);
   return {

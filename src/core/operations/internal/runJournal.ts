@@ -6,8 +6,8 @@
 import { randomUUID } from 'node:crypto';
 import { link, rename, rm, utimes } from 'node:fs/promises';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import { sharedFolder, writeContent } from '../../base/workNotes';
-import { isAlive, pathOf, read, type StoredEntry } from '../planJournal';
+import { sharedFolder, writeNoteContent } from '../../base/workNotes';
+import { isJournalInUse, journalPath, readJournal, type StoredEntry } from '../planJournal';
 
 /** Milliseconds between the signs of life of a run. */
 const pulse = 5000;
@@ -32,16 +32,16 @@ export class RunJournal {
    * @throws {EtcdscopeError} `operation.running` if there is a different one for the same cluster.
    */
   static async begin(clusterId: bigint, steps: number, folder = sharedFolder('operations')): Promise<RunJournal> {
-    const path = pathOf(clusterId, folder);
+    const path = journalPath(clusterId, folder);
     // Nothing may be awaited between the look into the set and the addition.
-    if ((await isAlive(path)) || runningHere.has(path)) {
+    if ((await isJournalInUse(path)) || runningHere.has(path)) {
       throw new EtcdscopeError('operation.running');
     }
     const entry = { run: randomUUID(), startedAt: Date.now(), steps, done: 0 };
     runningHere.add(path);
     try {
       await removeEnded(path);
-      await writeContent(path, entry);
+      await writeNoteContent(path, entry);
     } catch (error) {
       if (hasCode(error, 'operation.running') || (error as NodeJS.ErrnoException).code === 'EEXIST') {
         runningHere.delete(path);
@@ -55,13 +55,13 @@ export class RunJournal {
 
   /** Returns false if a different process has taken over, for example after this machine slept. */
   async finishStep(): Promise<boolean> {
-    const current = await read(this.path);
+    const current = await readJournal(this.path);
     if (current && current.run !== this.entry.run) {
       return false;
     }
     this.entry = { ...this.entry, done: this.entry.done + 1 };
     const next = `${this.path}.${this.entry.run}`;
-    await writeContent(next, this.entry)
+    await writeNoteContent(next, this.entry)
       .then(() => rename(next, this.path))
       .catch(() => rm(next, { force: true }));
     return true;
@@ -70,7 +70,7 @@ export class RunJournal {
   async end(): Promise<void> {
     clearInterval(this.timer);
     runningHere.delete(this.path);
-    if ((await read(this.path))?.run === this.entry.run) {
+    if ((await readJournal(this.path))?.run === this.entry.run) {
       await rm(this.path, { force: true });
     }
   }
@@ -88,7 +88,7 @@ async function removeEnded(path: string): Promise<void> {
     return;
   }
   try {
-    if (await isAlive(moved)) {
+    if (await isJournalInUse(moved)) {
       await link(moved, path);
       throw new EtcdscopeError('operation.running');
     }

@@ -3,13 +3,13 @@
 import { hasCode, isEtcdscopeError, throwUnless } from '../../base/errors';
 import type { EtcdStore } from '../../etcd/etcdStore';
 import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
-import { type MemberSpace, spaceOf } from '../../health/memberSpace';
+import { type MemberSpace, memberSpaceOf } from '../../health/memberSpace';
 import {
   type AwaitOptions,
   awaitCluster,
-  onceConnected,
   type PlanInProgress,
-  stopped,
+  planStoppedError,
+  retryUntilConnected,
   untilSnapshotSent,
 } from '../awaitCluster';
 import type { PlanMember, PlanStep } from '../plan';
@@ -48,7 +48,7 @@ export async function runStep(
   const { maintenance } = progress.store;
   const { facts } = options;
   const leader = endpointOf(facts, facts.leader);
-  const whenConnected = <Result>(change: () => Promise<Result>) => onceConnected(step, progress, change, options);
+  const whenConnected = <Result>(change: () => Promise<Result>) => retryUntilConnected(step, progress, change, options);
   switch (step.kind) {
     case 'compact':
       return { unconfirmed: await compact(step.revision, progress, votersOf(facts)) };
@@ -133,7 +133,7 @@ async function untilFollowing(
 /** The next steps concern the new member, and must not reach a different one. */
 function newMember(id: bigint, progress: PlanInProgress): bigint {
   if (progress.plan.members.some(member => member.id === id)) {
-    throw stopped(progress, { reason: 'membersChanged' });
+    throw planStoppedError(progress, { reason: 'membersChanged' });
   }
   return id;
 }
@@ -158,7 +158,7 @@ async function checkMember(
     urlsOf(expected) === urlsOf(found) &&
     (!isNamed || expected.name === found.name);
   if (!isSame) {
-    throw stopped({ store, plan }, { reason: 'membersChanged' });
+    throw planStoppedError({ store, plan }, { reason: 'membersChanged' });
   }
 }
 
@@ -230,7 +230,7 @@ async function checkEndpoint(endpoint: string, member: bigint, progress: PlanInP
   for (let count = 0; count < identifications; count++) {
     const { header } = await progress.store.memberAccess.status(endpoint, soon);
     if (header.memberId !== member) {
-      throw stopped(progress, { reason: 'endpointShared', member });
+      throw planStoppedError(progress, { reason: 'endpointShared', member });
     }
   }
 }
@@ -242,5 +242,5 @@ export function endpointOf({ members }: ClusterFacts, id: bigint | undefined): s
 
 export function spaceIn({ members }: ClusterFacts, id: bigint): MemberSpace | undefined {
   const member = members.find(each => each.id === id);
-  return member && spaceOf(member);
+  return member && memberSpaceOf(member);
 }

@@ -1,8 +1,14 @@
 /** The conditions that a cluster must meet before each step of a plan. */
 
 import type { ClusterFacts, MemberFacts } from '../../health/healthFacts';
-import { spaceOf } from '../../health/memberSpace';
-import { classifyAbsence, hasProvenQuorum, hasSharedEndpoint, highestOf, wasNotAsked } from '../../health/quorum';
+import { memberSpaceOf } from '../../health/memberSpace';
+import {
+  classifyAbsence,
+  hasProvenQuorum,
+  hasSharedEndpoint,
+  highestInStatuses,
+  wasNotAsked,
+} from '../../health/quorum';
 import type { Plan, PlanStep } from '../plan';
 import { maxQuotaUse, membersAfter, votesOf } from '../plan';
 import type { Surprise } from '../planConditions';
@@ -116,7 +122,7 @@ export function isSilent({ endpoint, status, isLearner, linearizableRead }: Memb
 }
 
 function isBehind(member: MemberFacts, members: readonly MemberFacts[]): boolean {
-  const newest = highestOf(members, status => status.raftAppliedIndex);
+  const newest = highestInStatuses(members, status => status.raftAppliedIndex);
   return newest - (member.status.value?.raftAppliedIndex ?? 0n) > maxLag;
 }
 
@@ -130,7 +136,7 @@ function fullMember(plan: Plan, { members }: ClusterFacts): Surprise | undefined
       return { reason: 'quotaUnknown', member: member.id };
     }
     // A quota below 0 means that there is none.
-    if (quota > 0 && (spaceOf(member).size ?? 0) >= quota * maxQuotaUse) {
+    if (quota > 0 && (memberSpaceOf(member).size ?? 0) >= quota * maxQuotaUse) {
       return { reason: 'aboveQuota', member: member.id };
     }
   }

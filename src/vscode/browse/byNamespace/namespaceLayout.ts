@@ -13,7 +13,7 @@ import { type KeyRange, nextKey, prefixRange } from '../../../core/base/keyRange
 import { type KeyspaceReader, readerAtRevision } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/levelChild';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
 import type { LevelPage } from '../../../core/keyspace/listLevel';
 import { isInRange } from '../../../core/keyspace/spans';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
@@ -84,7 +84,7 @@ export class NamespaceLayout implements TreeLayout {
         limit: maxRowsOfLevel,
         keysOnly: true,
       }));
-      const results = await readTogether(reader, requests, { signal });
+      const results = await readRangesInBatches(reader, requests, { signal });
       const revision = results.find(({ count }) => count > 0)?.revision;
       if (revision !== undefined) {
         const keys = results.flatMap(({ keyValues }) => keyValues);
@@ -111,7 +111,7 @@ export class NamespaceLayout implements TreeLayout {
       outline.namespaced.map(each => ({ ...each, key: concatBytes(each.key, bytesFromText(`${namespace}/`)) })),
     );
     const requests = all.map(({ key }) => ({ ...prefixRange(key), countOnly: true }));
-    const counts = await readTogether(at ? readerAtRevision(reader, at) : reader, requests, { signal });
+    const counts = await readRangesInBatches(at ? readerAtRevision(reader, at) : reader, requests, { signal });
     const children = all.map((each, index): LevelChild => ({ ...each, count: counts[index]?.count ?? 0 }));
     return { children: children.filter(({ count }) => count > 0), revision: counts[0]?.revision ?? 0n };
   }

@@ -9,7 +9,7 @@ import type { CallOptions } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/levelChild';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
 import { listLevel } from '../../../core/keyspace/listLevel';
 import { describeGroupedKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, knownResources } from '../../../core/kubernetes/registryPath';
@@ -79,7 +79,7 @@ export async function readOutline(
   };
   await descend(emptyBytes, 'outside');
   const requests = resources.map(({ key }) => ({ ...prefixRange(key), limit: firstKeys, keysOnly: true }));
-  const firsts = await readTogether(reader, requests, { signal });
+  const firsts = await readRangesInBatches(reader, requests, { signal });
   const namespaced: LevelChild[] = [];
   const clusterWide: LevelChild[] = [];
   const seenNamespaces = new Set<string>();

@@ -2,7 +2,7 @@ import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyRange';
 import type { CallOptions, RangeRequest, RangeResult } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readTogether } from '../../../core/keyspace/limitedReader';
+import { readRangesInBatches } from '../../../core/keyspace/limitedReader';
 import { exists, type KeyNode, type LoadedLevel, type PrefixNode } from '../treeNode';
 import { cutAroundDirectories } from './levelPieces';
 
@@ -28,7 +28,7 @@ export async function checkLevel(
     ...pieces.map(({ span, keys }) => ({ ...span, keysOnly: true, limit: keys.length, countOnly: keys.length === 0 })),
     ...directories.map(({ prefix }) => ({ ...prefixRange(prefix), countOnly: true })),
   ];
-  const results = await readTogether(reader, requests, options);
+  const results = await readRangesInBatches(reader, requests, options);
   const counts = results.slice(pieces.length);
   const isSame =
     pieces.every(({ keys }, index) => hasKeys(results[index], keys)) && counts.every(({ count }) => count > 0);

@@ -1,6 +1,6 @@
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { endOfKeyspace, prefixEnd, prefixRange } from '../../../core/base/keyRange';
-import { isBelow, type Span } from '../../../core/keyspace/spans';
+import { isBeforeRangeEnd, type Span } from '../../../core/keyspace/spans';
 import type { KeyNode, LoadedLevel } from '../treeNode';
 import { exists } from '../treeNode';
 
@@ -18,7 +18,7 @@ export function cutAroundDirectories({ parent, start, next, rows }: LoadedLevel)
   let key = start ?? all.key;
   let keyRows: KeyNode[] = [];
   const endPiece = (rangeEnd: Uint8Array) => {
-    if (isBelow(key, rangeEnd)) {
+    if (isBeforeRangeEnd(key, rangeEnd)) {
       pieces.push({ span: { key, rangeEnd }, rows: keyRows });
     }
     keyRows = [];

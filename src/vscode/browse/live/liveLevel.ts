@@ -92,7 +92,9 @@ export class LiveLevel {
   /** True if every change of the level arrives here, so that nothing else has to be read for it. */
   get coversLevel(): boolean {
     return (
-      !this.isPatchy() && !this.hasUnlistedKeys && this.level.rows.every(row => row.kind === 'key' || !exists(row))
+      !this.canHaveKeysBetweenRows() &&
+      !this.hasUnlistedKeys &&
+      this.level.rows.every(row => row.kind === 'key' || !exists(row))
     );
   }
 
@@ -109,7 +111,7 @@ export class LiveLevel {
       this.followed = wanted;
       const { revision, readAt = 0 } = this.level;
       const runs = pieces.map(({ rows }) => rows.filter(exists).map(({ key }) => key));
-      const isRecent = Date.now() - readAt < recentListingTime && !this.isPatchy();
+      const isRecent = Date.now() - readAt < recentListingTime && !this.canHaveKeysBetweenRows();
       this.live.follow({ ...wanted, listed: isRecent ? { runs, revision } : undefined });
     }
     return watches;
@@ -196,7 +198,7 @@ export class LiveLevel {
   /** A watch has no depth, so only the ranges between directories are followed, and only those with a key. */
   private findPieces(): readonly LevelPiece[] {
     const pieces = cutAroundDirectories(this.level).filter(({ rows }) => rows.length > 0);
-    if (this.isPatchy()) {
+    if (this.canHaveKeysBetweenRows()) {
       return pieces.flatMap(({ rows }) =>
         rows.map(row => ({ span: { key: row.key, rangeEnd: nextKey(row.key) }, rows: [row] })),
       );
@@ -208,7 +210,7 @@ export class LiveLevel {
    * Returns true if other keys than those of the rows can be between them: the first level, if it is grouped or
    * limited.
    */
-  private isPatchy(): boolean {
+  private canHaveKeysBetweenRows(): boolean {
     const { tree } = this;
     return this.level.parent === tree.root && (tree.isGrouped || tree.isLimited);
   }

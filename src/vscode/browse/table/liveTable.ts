@@ -3,7 +3,7 @@ import { currentStore } from '../../../capabilities/source';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { type Freshness, LiveRows, type RowChange } from '../../../core/etcd/liveRows';
 import { type Cell, cellText, formatKubectlDuration } from '../../../core/kubernetes/tableCells';
-import { none } from '../../../core/kubernetes/tableLayout';
+import { noneCell } from '../../../core/kubernetes/tableLayout';
 import type { Step, TableColumnView, TableRowsView, TableRowView, TableSort } from '../../../protocol/tableMessages';
 import { LockQueues } from './lockQueues';
 import { RemainingTimes } from './remainingTimes';
@@ -226,7 +226,7 @@ export class LiveTable extends DisposableOwner {
 /** A column that has only `<none>` has nothing to show. */
 function measureLength(cell: Cell): number {
   if (typeof cell === 'string') {
-    return cell === none ? 0 : cell.length;
+    return cell === noneCell ? 0 : cell.length;
   }
   return (cell.before?.length ?? 0) + ageLength + (cell.after?.length ?? 0);
 }

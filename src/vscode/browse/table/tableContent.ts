@@ -8,8 +8,8 @@ import { detailsOfPlainKey, detailsOfValue, maxPreviewBytes } from '../../../cap
 import { currentStore, type Source } from '../../../capabilities/source';
 import { latin1FromBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyRange';
-import { type KeyValue, leaseText } from '../../../core/base/keyValue';
-import { visible } from '../../../core/base/visibleText';
+import { formatLeaseId, type KeyValue } from '../../../core/base/keyValue';
+import { visibleText } from '../../../core/base/visibleText';
 import type { ValueBudget } from '../../../core/etcd/watchKeys';
 import type { ObjectCells } from '../../../core/inspection/objectCells';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -116,7 +116,7 @@ function addEncryption(row: RowCells, { key, value, isValueMissing }: KeyValue, 
   if (details?.isPlaintextSecret) {
     return { ...row, cells: [...row.cells, l10n.t('plaintext')], problem: 'plaintext' };
   }
-  return { ...row, cells: [...row.cells, visible(details?.encryptedBy ?? '')] };
+  return { ...row, cells: [...row.cells, visibleText(details?.encryptedBy ?? '')] };
 }
 
 function createKeyFormat(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): RowFormat {
@@ -147,7 +147,7 @@ function createKeyFormat(prefix: Uint8Array, etcdPrefixes: EtcdPrefixes): RowFor
       const lock = findLockName(stored);
       return {
         name,
-        cells: [name, value, l10n.t('<lease>'), '', leaseText(stored.lease)],
+        cells: [name, value, l10n.t('<lease>'), '', formatLeaseId(stored.lease)],
         tokens,
         lease: stored.lease,
         // The other keys of its queue must be in the table.
@@ -163,7 +163,7 @@ function describeValue(stored: KeyValue, etcdPrefixes: EtcdPrefixes): string {
   }
   const preview = stored.value.length === 0 ? '' : detailsOfPlainKey(stored, etcdPrefixes)?.preview;
   if (preview !== undefined) {
-    return visible(preview);
+    return visibleText(preview);
   }
   return stored.value.length > maxPreviewBytes ? `<${bytesText(stored.value.length)}>` : l10n.t('<not shown>');
 }

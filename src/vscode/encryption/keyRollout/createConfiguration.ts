@@ -12,7 +12,7 @@ import {
   type KmsPlugin,
 } from '../../../core/encryption/createEncryptionConfiguration';
 import { allKeyNames, type EncryptionConfiguration } from '../../../core/encryption/encryptionConfiguration';
-import { countKeyUse, newestUse } from '../../../core/encryption/keyUse';
+import { countKeyUse, newestKeyUse } from '../../../core/encryption/keyUse';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
 import { parseEncryptionConfiguration } from '../../../core/encryption/parseEncryptionConfiguration';
 import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rolloutStage';
@@ -230,7 +230,7 @@ async function isInUse(
       return countKeyUse(reader, { configuration, newKeys: [], prefixes, registries: registries.found, signal });
     },
   );
-  if (uses.every(({ isReadable }) => isReadable) && newestUse(uses)?.isFirst !== false) {
+  if (uses.every(({ isReadable }) => isReadable) && newestKeyUse(uses)?.isFirst !== false) {
     return true;
   }
   void showWarningMessage(

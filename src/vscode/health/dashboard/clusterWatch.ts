@@ -1,7 +1,7 @@
 import { inOrderOfNames, memberKey } from '../../../capabilities/health';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
-import { behindBalancer } from '../../../core/health/behindBalancer';
+import { correctForBalancer } from '../../../core/health/behindBalancer';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { leaderOf, quorumOf, wasNotAsked } from '../../../core/health/quorum';
 import type { SampleHistory } from '../../../protocol/sampleHistory';
@@ -132,7 +132,7 @@ export class ClusterWatch implements Disposable {
     if (isListed && wasNotAsked(member)) {
       return;
     }
-    const members = behindBalancer(
+    const members = correctForBalancer(
       isListed ? facts.members.map(each => (memberKey(each) === key ? member : each)) : [...facts.members, member],
     );
     const { leader: _, ...rest } = facts;

@@ -1,9 +1,9 @@
 import { memberKey, memberName } from '../../../capabilities/health';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import type { Histogram } from '../../../core/health/histogram';
-import { difference, quantile } from '../../../core/health/histogram';
+import { quantile, subtractHistograms } from '../../../core/health/histogram';
 import type { MemberMetrics } from '../../../core/health/memberMetrics';
-import { spaceOf } from '../../../core/health/memberSpace';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
 import { maxMembers, type SampleValues, type SampleView } from '../../../report/membersView';
 
 /**
@@ -45,7 +45,7 @@ export class MemberSampler {
     this.countLeaderChanges(member);
     return {
       readLatency: member.linearizableRead.value ?? null,
-      databaseSize: spaceOf(member).size ?? null,
+      databaseSize: memberSpaceOf(member).size ?? null,
       raftIndexRate,
       leaderChanges: member.endpoint === undefined ? null : this.leaderChanges,
       ...percentilesOf(metrics.value, earlier),
@@ -144,7 +144,7 @@ function percentilesOf(later: MemberMetrics | undefined, earlier: MemberMetrics 
 }
 
 function between(later: Histogram | undefined, earlier: Histogram | undefined): Histogram | undefined {
-  return later && earlier && difference(later, earlier);
+  return later && earlier && subtractHistograms(later, earlier);
 }
 
 /**

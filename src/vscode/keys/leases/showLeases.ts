@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { planRevocation } from '../../../capabilities/keys';
 import { presentItems } from '../../../core/base/collections';
-import { leaseText } from '../../../core/base/keyValue';
+import { formatLeaseId } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { shortenedKey } from '../../../report/keyInput';
 import { durationText, keysText, numberText, shortened } from '../../../report/messageText';
@@ -60,7 +60,7 @@ function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease):
   return {
     label: others.length > 0 ? l10n.t('{0} and {1} more', name, numberText(others.length)) : name,
     description: l10n.t('expires in {0}', durationText(remaining * 1000)),
-    detail: l10n.t('Lease {0}, granted for {1}', leaseText(id), durationText(granted * 1000)),
+    detail: l10n.t('Lease {0}, granted for {1}', formatLeaseId(id), durationText(granted * 1000)),
   };
 }
 
@@ -73,7 +73,7 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
   };
   const { length: count } = lease.keys;
   const keys = lease.keys.slice(0, maxListed).map((key): KeyChoice => ({ label: shortenedKey(key), key }));
-  const title = l10n.t('Lease {0}', leaseText(lease.id));
+  const title = l10n.t('Lease {0}', formatLeaseId(lease.id));
   const chosen = await showQuickPick(presentItems([...keys, !store.isReadOnly && revoke]), {
     title,
     placeHolder:

@@ -12,7 +12,7 @@ import {
   readLocks,
 } from '../../../capabilities/keys';
 import { presentItems } from '../../../core/base/collections';
-import { leaseText } from '../../../core/base/keyValue';
+import { formatLeaseId } from '../../../core/base/keyValue';
 import { quoted, shortenedKey } from '../../../report/keyInput';
 import { durationText, firstTexts, numberText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
@@ -75,9 +75,9 @@ function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem 
 }
 
 function holderTexts(client: LockClient): readonly string[] {
-  const lease = l10n.t('lease {0}', leaseText(client.keyValue.lease));
+  const lease = l10n.t('lease {0}', formatLeaseId(client.keyValue.lease));
   const text = clientText(client);
-  return text === leaseText(client.keyValue.lease) ? [lease] : [text, lease];
+  return text === formatLeaseId(client.keyValue.lease) ? [lease] : [text, lease];
 }
 
 async function showClients(services: Services, cluster: LiveCluster, held: HeldLock): Promise<void> {

@@ -13,7 +13,7 @@ import {
 import { presentItems } from '../../../core/base/collections';
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { spaceOf } from '../../../core/health/memberSpace';
+import { memberSpaceOf } from '../../../core/health/memberSpace';
 import { bytesText, nameText, shortened } from '../../../report/messageText';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import {
@@ -124,7 +124,7 @@ async function chooseMembersToDefragment({
 }
 
 function memberItem(member: MemberFacts, { leader }: ClusterFacts) {
-  const { size, inUse } = spaceOf(member);
+  const { size, inUse } = memberSpaceOf(member);
   return {
     label: nameText(member.name || member.id.toString(16)),
     description: presentItems([

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ComparedConnection, ComparisonRequest, Side } from '../../../capabilities/recovery';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';
+import { delimitersFrom, withDelimiterLike } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';
@@ -151,7 +151,7 @@ async function askOtherPrefix(
   const other = ownSide === 'left' ? right : left;
   const configuration = connections.find(own.connectionId)?.configuration;
   const delimiters = delimitersFrom(configuration ? delimiterOf(configuration) : '/');
-  const complete = (typed: Uint8Array) => endingLike(typed, prefix, delimiters);
+  const complete = (typed: Uint8Array) => withDelimiterLike(typed, prefix, delimiters);
   const typed = await enterPrefix({
     title: l10n.t('Compare {0} of {1} With…', quoted(prefix), nameOf(connections, own.connectionId)),
     prompt: isSameState

@@ -6,7 +6,7 @@ import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { visible } from '../../../core/base/visibleText';
+import { visibleText } from '../../../core/base/visibleText';
 import type { FoundValue } from '../../../core/inspection/searchValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -206,7 +206,7 @@ const maxBefore = 24;
 
 function lineItem(node: LineNode): vscode.TreeItem {
   const { key, line } = node;
-  const text = visible(line.text.replaceAll('\t', ' '));
+  const text = visibleText(line.text.replaceAll('\t', ' '));
   const indentation = text.length - text.trimStart().length;
   const isCut = line.start - indentation > maxBefore;
   const from = isCut ? line.start - maxBefore : indentation;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import { readContent, writeContent } from '../../../core/base/workNotes';
+import { readNoteContent, writeNoteContent } from '../../../core/base/workNotes';
 
 /**
  * Returns an id of the machine whose settings have the connections of this window. A host name cannot be that id: it
@@ -18,7 +18,7 @@ export async function identifyMachine({ extension, globalStorageUri }: vscode.Ex
   }
   const path = join(globalStorageUri.fsPath, 'machine.json');
   // Only the first window can create the file.
-  await writeContent(path, randomUUID()).catch(() => undefined);
-  const id = await readContent(path);
+  await writeNoteContent(path, randomUUID()).catch(() => undefined);
+  const id = await readNoteContent(path);
   return typeof id === 'string' ? id : randomUUID();
 }

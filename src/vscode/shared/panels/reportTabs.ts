@@ -5,7 +5,7 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import { count, optional, record, text } from '../../../core/base/shape';
-import { visible } from '../../../core/base/visibleText';
+import { visibleText } from '../../../core/base/visibleText';
 import type { StartData } from '../../../protocol/contract';
 import { maxCopiedText, report } from '../../../protocol/report';
 import { type Button, isTaskButton, type ReportButton } from '../../../report/buttons';
@@ -420,11 +420,11 @@ function readable<T>(json: string): T {
       return value;
     }
     if (name === 'code') {
-      return visible(shortened(value));
+      return visibleText(shortened(value));
     }
     const limit = isBlock(value) ? maxCopiedText : maxText;
     const text = value.length > limit ? `${value.slice(0, limit)}…` : value;
     // Commands have several lines.
-    return text.split('\n').map(visible).join('\n');
+    return text.split('\n').map(visibleText).join('\n');
   }) as T;
 }

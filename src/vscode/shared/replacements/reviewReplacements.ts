@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { DisposableOwner, DisposableStore } from '../../../core/base/disposable';
-import { visible } from '../../../core/base/visibleText';
+import { visibleText } from '../../../core/base/visibleText';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { contextKeys, views } from '../../../manifest/ids';
@@ -206,7 +206,7 @@ function valueItem(
 }
 
 function placeItem({ value: { key }, place, excerpt }: PlaceNode): vscode.TreeItem {
-  const text = (part: string) => visible(part.replaceAll('\t', ' '));
+  const text = (part: string) => visibleText(part.replaceAll('\t', ' '));
   const before = text(excerpt.before);
   const change = `${text(excerpt.removed)} → ${text(excerpt.added)}`;
   const highlights: [number, number][] = [[before.length, before.length + change.length]];

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { liveHistory } from '../../../core/keyspace/liveHistory';
-import { readPast } from '../../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { commands } from '../../../manifest/commands';
 import { quoted, shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
@@ -29,7 +29,8 @@ export async function openLastValue(
   const target = { connectionId, key };
   if (!last) {
     const names = { key: shortenedKey(key), name: shortened(configuration.name) };
-    const isCompacted = store && (await readPast(store, key, { revision: 1n, keysOnly: true })) === 'compacted';
+    const isCompacted =
+      store && (await readKeyAtRevision(store, key, { revision: 1n, keysOnly: true })) === 'compacted';
     const message = isCompacted
       ? l10n.t(
           "'{key}' does not exist in '{name}'. No value was found in its recent history, and the older history is compacted. A backup can have one.",

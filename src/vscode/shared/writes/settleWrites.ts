@@ -13,7 +13,7 @@ import { type KeyRange, prefixRange } from '../../../core/base/keyRange';
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { GuardedWrite, LostWrite } from '../../../core/etcd/lostWrite';
 import { sampleKeys } from '../../../core/keyspace/countKeys';
-import { readPast } from '../../../core/keyspace/readKey';
+import { readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { knownStatesOf } from '../../../core/writes/knownStates';
 import { quoted } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
@@ -188,6 +188,6 @@ async function undoOfKey(
   }
   // Commands that do not know the value, such as the release of a lock, offer no Undo.
   const before =
-    expectedValue && (await readPast(store, key, { revision: expectedModRevision }).catch(() => undefined));
+    expectedValue && (await readKeyAtRevision(store, key, { revision: expectedModRevision }).catch(() => undefined));
   return before && before !== 'compacted' ? singleWrite(key, { before, ...written, revision }) : undefined;
 }

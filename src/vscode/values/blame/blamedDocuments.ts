@@ -14,7 +14,7 @@ import { type Disposable, DisposableStore } from '../../../core/base/disposable'
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { fieldHistory, isCurrentField, storedPathOf } from '../../../core/kubernetes/fieldHistory';
+import { fieldHistory, hasStoredValue, storedPathOf } from '../../../core/kubernetes/fieldHistory';
 import { type FieldLine, fieldLines } from '../../../core/kubernetes/fieldLines';
 import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
 import { valueOfNode } from '../../../core/kubernetes/textNode';
@@ -234,7 +234,7 @@ export function blameLine(
     return undefined;
   }
   const path = storedPathOf(newest, object, field.path);
-  const isSaved = isCurrentField(fieldAt(object, field.path), path && fieldAt(newest.fields, path));
+  const isSaved = hasStoredValue(fieldAt(object, field.path), path && fieldAt(newest.fields, path));
   return { field, timeline: path && fieldHistory(states, path), isSaved };
 }
 

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { presentItems } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { EtcdscopeError } from '../../../core/base/errors';
-import { leaseText } from '../../../core/base/keyValue';
+import { formatLeaseId } from '../../../core/base/keyValue';
 import { layersText } from '../../../core/kubernetes/decodedValue';
 import { commands } from '../../../manifest/commands';
 import { keyScheme } from '../../../manifest/ids';
@@ -247,7 +247,7 @@ function tooltipOf(
       lines.push(l10n.t('Version {0}', numberText(version)));
     }
     if (!isKine(connection)) {
-      lines.push(lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease)));
+      lines.push(lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', formatLeaseId(lease)));
     }
     lines.push(sizeText(facts.size));
     if (facts.managedFields === 'hidden') {

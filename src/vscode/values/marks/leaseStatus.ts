@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { leaseText } from '../../../core/base/keyValue';
+import { formatLeaseId } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { commands } from '../../../manifest/commands';
 import { durationText } from '../../../report/messageText';
@@ -74,7 +74,7 @@ function show(entry: StatusBarEntry, { id, remaining, granted }: Lease): void {
     tooltip: l10n.t(
       'etcd deletes this key in {0}, unless a client renews lease {1} (TTL {2}). Click to change the time.',
       time,
-      leaseText(id),
+      formatLeaseId(id),
       durationText(granted * 1000),
     ),
     command: { command: commands.setTimeToLive, title: l10n.t('Set Time to Live') },

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { textFromBytes } from '../../../core/base/bytes';
 import { yieldIfDue } from '../../../core/base/eventLoop';
-import { fitOf } from '../../../core/kubernetes/messageFit';
+import { measureMessageFit } from '../../../core/kubernetes/messageFit';
 import type { SchemaFile } from '../../../core/kubernetes/messageType';
 import { descriptorOf, matchesPrefix, registryOf } from '../../../core/kubernetes/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -89,7 +89,7 @@ async function pickMessage(
   const items: (vscode.QuickPickItem & { readonly isWhole: boolean })[] = [];
   for (const name of messageNames) {
     await yieldIfDue();
-    const { kind } = fitOf(content, descriptorOf({ name, schema }), registryOf(schema));
+    const { kind } = measureMessageFit(content, descriptorOf({ name, schema }), registryOf(schema));
     if (kind !== 'none') {
       const isWhole = kind === 'whole';
       const description = isWhole ? l10n.t('has all fields of this value') : l10n.t('lacks fields of this value');

@@ -6,7 +6,7 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { presentItems } from '../../../core/base/collections';
 import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { renderHex, structureLines } from '../../../core/kubernetes/renderHex';
-import { readStructure } from '../../../core/kubernetes/wireStructure';
+import { readWireStructure } from '../../../core/kubernetes/wireStructure';
 import { binaryLanguage } from '../../../manifest/ids';
 import type { DocumentFormat } from '../../shared/targets/keyUri';
 import type { RenderedValue } from './loadedDocument';
@@ -52,7 +52,7 @@ function hexText({ value }: DecodedValue): string {
 
 function structureText({ format, value }: DecodedValue): string {
   const isEnveloped = format === 'kubernetes-protobuf';
-  const { fields, problem } = readStructure(value, isEnveloped ? magicLength : 0, value.length);
+  const { fields, problem } = readWireStructure(value, isEnveloped ? magicLength : 0, value.length);
   return presentItems([
     isEnveloped
       ? l10n.t(

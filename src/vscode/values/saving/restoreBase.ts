@@ -1,7 +1,7 @@
 import type * as vscode from 'vscode';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { EtcdReader } from '../../../core/etcd/etcdReader';
-import { readKey, readPast } from '../../../core/keyspace/readKey';
+import { readKey, readKeyAtRevision } from '../../../core/keyspace/readKey';
 import { describeAddress } from '../../../report/connectionConfiguration';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { targetFromUri } from '../../shared/targets/keyUri';
@@ -70,7 +70,7 @@ async function findFormerState(
   }
   const beforeLastWrite = current ? [current.modRevision - 1n] : [];
   for (const revision of [saved.mark.revision, ...beforeLastWrite, saved.revision]) {
-    const found = await readPast(store, key, { revision });
+    const found = await readKeyAtRevision(store, key, { revision });
     if (typeof found === 'object' && found.modRevision === saved.revision) {
       return found;
     }

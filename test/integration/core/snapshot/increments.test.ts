@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../src/core/base/bytes';
-import { findStore } from '../../../../src/core/snapshot/backupParts';
+import { findBackupStore } from '../../../../src/core/snapshot/backupParts';
 import { openStore } from '../../../../src/sources/files/openStore';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { temporaryFolder } from '../../../support/temporaryFolder';
@@ -39,7 +39,7 @@ describe('incremental backups', function () {
     return { etcdEvent: { kv }, time };
   };
   const open = async (path: string) => {
-    const found = await findStore(path);
+    const found = await findBackupStore(path);
     assert.ok(found);
     return openStore(path, found, { unpackingDirectory: parent, signal: new AbortController().signal });
   };

@@ -3,7 +3,12 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir, utimes } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { makeOwnFolder, noteProcess, removeLeftFolders, removeOwnFolder } from '../../../../src/core/base/ownFolders';
+import {
+  makeOwnFolder,
+  recordFolderProcess,
+  removeLeftFolders,
+  removeOwnFolder,
+} from '../../../../src/core/base/ownFolders';
 import { skip } from '../../../support/skip';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 import { skipOnWindows } from '../../../support/windows';
@@ -56,12 +61,12 @@ describe('folders that name their process', () => {
     try {
       // Node reports `spawn` while Linux is still loading the program, which has no command line until then.
       await Promise.all([stranger, worker].map(child => child && once(child.stdout, 'data')));
-      await noteProcess(folder, stranger?.pid);
+      await recordFolderProcess(folder, stranger?.pid);
       await removeOwnFolder(folder);
       assert.deepEqual(await readdir(parent), []);
       assert.equal(stranger?.signalCode, null);
       await mkdir(folder);
-      await noteProcess(folder, worker?.pid);
+      await recordFolderProcess(folder, worker?.pid);
       await Promise.all([worker && once(worker, 'exit'), removeOwnFolder(folder)]);
       assert.deepEqual([stranger?.signalCode, worker?.signalCode], [null, 'SIGKILL']);
     } finally {

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { readCertificateFields } from '../../../../src/core/etcd/internal/tls/certificateFields';
-import { findDistrust } from '../../../../src/core/etcd/internal/tls/verifyServer';
+import { verifyServerCertificate } from '../../../../src/core/etcd/internal/tls/verifyServer';
 import { joinCertificates, serverCases } from '../../../integration/connections/likeEtcdctl/serverCertificates';
 import {
   authorityShape,
@@ -19,19 +19,19 @@ import {
 } from '../../../support/etcd/issueCertificate';
 import { seededRandom } from '../../../support/seededRandom';
 
-describe('findDistrust', () => {
+describe('verifyServerCertificate', () => {
   const root = issueCertificate({ ...authorityShape, commonName: 'root' });
   const parse = ({ certificate }: Issued) => new X509Certificate(certificate);
   const expecting = (host: string, ca = root) => ({ endpoint: host, host, ca: Buffer.from(ca.certificate) });
   const judge = (changes: Partial<CertificateShape>, host = '127.0.0.1', ca = root) =>
-    findDistrust([parse(issueCertificate({ ...serverShape, ...changes }, ca))], expecting(host, ca));
+    verifyServerCertificate([parse(issueCertificate({ ...serverShape, ...changes }, ca))], expecting(host, ca));
 
   it('gives the verdicts that the comparison with etcdctl has confirmed', function () {
     // It creates about 170 keys, some of them RSA.
     this.timeout(60_000);
     for (const [title, makeChain, { result }] of serverCases) {
       const { sent, trusted, host = '127.0.0.1' } = makeChain();
-      const distrust = findDistrust(sent.map(parse), {
+      const distrust = verifyServerCertificate(sent.map(parse), {
         endpoint: host,
         host,
         ca: Buffer.from(joinCertificates(trusted)),
@@ -84,9 +84,12 @@ describe('findDistrust', () => {
   });
 
   it('trusts nobody without a certificate, or without authorities', () => {
-    assert.equal(findDistrust([], expecting('127.0.0.1'))?.facts.reason, 'malformed');
+    assert.equal(verifyServerCertificate([], expecting('127.0.0.1'))?.facts.reason, 'malformed');
     const sent = [parse(issueCertificate(serverShape, root)), parse(root)];
-    assert.equal(findDistrust(sent, { ...expecting('127.0.0.1'), ca: undefined })?.code, 'tls.unknownAuthority');
+    assert.equal(
+      verifyServerCertificate(sent, { ...expecting('127.0.0.1'), ca: undefined })?.code,
+      'tls.unknownAuthority',
+    );
   });
 
   it("checks no signature with a key that is outside of Go's limits", () => {
@@ -106,7 +109,11 @@ describe('findDistrust', () => {
       for (const sent of chains.map(chain => chain.map(parse))) {
         let checks = 0;
         Object.assign(sent[0] ?? {}, { verify: () => ++checks < 0 });
-        assert.deepEqual([findDistrust(sent, expecting('127.0.0.1'))?.facts.reason, checks], ['weakKey', 0], title);
+        assert.deepEqual(
+          [verifyServerCertificate(sent, expecting('127.0.0.1'))?.facts.reason, checks],
+          ['weakKey', 0],
+          title,
+        );
       }
     }
   });
@@ -117,7 +124,7 @@ describe('findDistrust', () => {
     );
     const sent = [issueCertificate(serverShape, root), ...twins].map(parse);
     const stranger = issueCertificate({ ...authorityShape, commonName: 'stranger' });
-    assert.equal(findDistrust(sent, expecting('127.0.0.1', stranger))?.code, 'tls.unknownAuthority');
+    assert.equal(verifyServerCertificate(sent, expecting('127.0.0.1', stranger))?.code, 'tls.unknownAuthority');
   });
 
   it('trusts no certificate in which a bit has changed, and never throws', () => {
@@ -135,7 +142,7 @@ describe('findDistrust', () => {
       }
       // The library writes some malformed bytes back in their proper form.
       if (!certificate.raw.equals(raw)) {
-        assert.ok(findDistrust([certificate], expecting('127.0.0.1')), `Byte ${at}`);
+        assert.ok(verifyServerCertificate([certificate], expecting('127.0.0.1')), `Byte ${at}`);
       }
     }
   });

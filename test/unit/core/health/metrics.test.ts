@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import { countOf, difference, type Histogram, HistogramBuilder, quantile } from '../../../../src/core/health/histogram';
+import {
+  countObservations,
+  type Histogram,
+  HistogramBuilder,
+  quantile,
+  subtractHistograms,
+} from '../../../../src/core/health/histogram';
 import { MetricsMemory } from '../../../../src/core/health/memberMetrics';
 import { prometheusSamples } from '../../../../src/core/health/prometheusText';
 import { readMemberMetrics, wantedFamilies } from '../../../../src/core/health/readMemberMetrics';
@@ -184,11 +190,11 @@ describe('histograms', () => {
 
   it('tell what happened between two readings, unless the process was started anew', () => {
     const earlier = histogramOf([1, 2], [5, 6, 7]);
-    assert.deepEqual(difference(histogramOf([1, 2], [5, 8, 10]), earlier)?.counts, [0, 2, 3]);
-    assert.equal(difference(histogramOf([1, 2], [1, 1, 1]), earlier), undefined);
-    assert.equal(difference(histogramOf([1, 3], [6, 7, 8]), earlier), undefined);
-    assert.equal(difference(histogramOf([1], [6, 8]), earlier), undefined);
-    assert.equal(countOf(histogramOf([1, 2], [5, 8, 10])), 10);
+    assert.deepEqual(subtractHistograms(histogramOf([1, 2], [5, 8, 10]), earlier)?.counts, [0, 2, 3]);
+    assert.equal(subtractHistograms(histogramOf([1, 2], [1, 1, 1]), earlier), undefined);
+    assert.equal(subtractHistograms(histogramOf([1, 3], [6, 7, 8]), earlier), undefined);
+    assert.equal(subtractHistograms(histogramOf([1], [6, 8]), earlier), undefined);
+    assert.equal(countObservations(histogramOf([1, 2], [5, 8, 10])), 10);
   });
 });
 

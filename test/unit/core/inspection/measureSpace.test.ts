@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { SpaceTree } from '../../../../src/core/inspection/internal/spaceTree';
 import { measureSpace } from '../../../../src/core/inspection/measureSpace';
-import type { Area, Totals } from '../../../../src/core/inspection/spaceTotals';
+import type { SpaceArea, SpaceTotals } from '../../../../src/core/inspection/spaceTotals';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { isJsonObject } from '../../../../src/core/kubernetes/json';
@@ -10,16 +10,16 @@ import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 import { seededRandom } from '../../../support/seededRandom';
 
-const sumOf = (totals: readonly Totals[]): Totals => ({
+const sumOf = (totals: readonly SpaceTotals[]): SpaceTotals => ({
   keys: totals.reduce((sum, { keys }) => sum + keys, 0),
   bytes: totals.reduce((sum, { bytes }) => sum + bytes, 0),
   writes: totals.reduce((sum, { writes }) => sum + writes, 0),
   past: totals.reduce((sum, { past }) => sum + past, 0),
 });
-const totalsOf = ({ keys, bytes, writes, past }: Totals): Totals => ({ keys, bytes, writes, past });
+const totalsOf = ({ keys, bytes, writes, past }: SpaceTotals): SpaceTotals => ({ keys, bytes, writes, past });
 
 /** Each area is the sum of its parts and its rest. */
-function assertAddsUp(area: Area): void {
+function assertAddsUp(area: SpaceArea): void {
   if (area.isPrefix) {
     assert.deepEqual(sumOf([...area.parts, area.rest]), totalsOf(area), keyText(area.key));
   }
@@ -29,8 +29,8 @@ function assertAddsUp(area: Area): void {
   }
 }
 
-const partNames = ({ parts }: Area) => parts.map(({ key }) => keyText(key));
-const countAreas = ({ parts }: Area): number => parts.reduce((sum, part) => sum + countAreas(part), 1);
+const partNames = ({ parts }: SpaceArea) => parts.map(({ key }) => keyText(key));
+const countAreas = ({ parts }: SpaceArea): number => parts.reduce((sum, part) => sum + countAreas(part), 1);
 
 describe('measureSpace', () => {
   it('gives the sums of a real cluster to the byte, for each directory', async () => {
@@ -45,7 +45,7 @@ describe('measureSpace', () => {
     assertAddsUp(report.root);
     const { keys, bytes } = report.root;
     assert.deepEqual({ keys, bytes }, below(''));
-    const registry = report.root.parts.find(({ key }) => keyText(key) === '/registry/') as Area;
+    const registry = report.root.parts.find(({ key }) => keyText(key) === '/registry/') as SpaceArea;
     for (const part of registry.parts) {
       assert.deepEqual({ keys: part.keys, bytes: part.bytes }, below(keyText(part.key)));
     }
@@ -113,7 +113,7 @@ describe('measureSpace', () => {
     const { root } = await measureSpace(reader, { delimiter: '::' });
     // The first part of a key can be shorter than the delimiter.
     assert.deepEqual(partNames(root), ['app::', 'b::', 'other']);
-    assert.deepEqual(partNames(root.parts[0] as Area), ['app::one::', 'app::two']);
+    assert.deepEqual(partNames(root.parts[0] as SpaceArea), ['app::one::', 'app::two']);
   });
 
   it('keeps few areas of a million keys, and the largest ones among them @slow', () => {
@@ -127,6 +127,6 @@ describe('measureSpace', () => {
     assertAddsUp(root);
     assert.equal(root.keys, 1_000_000);
     assert.ok(countAreas(root) < 10_000);
-    assert.equal(partNames(root.parts[0] as Area)[0], '/app/7/');
+    assert.equal(partNames(root.parts[0] as SpaceArea)[0], '/app/7/');
   });
 });

@@ -7,7 +7,7 @@ import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReade
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { limitedReader, unitedSpans } from '../../../../src/core/keyspace/limitedReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
-import { isInRange, reaches, type Span } from '../../../../src/core/keyspace/spans';
+import { isInRange, reachesRangeEnd, type Span } from '../../../../src/core/keyspace/spans';
 import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 
@@ -19,7 +19,7 @@ const spanTexts = (spans: readonly Span[]) => spans.map(({ key, rangeEnd }) => `
 function refusing(source: MemoryReader, parts: readonly Span[]): KeyspaceReader {
   const check = (requests: readonly RangeRequest[]) => {
     for (const { key, rangeEnd } of requests) {
-      if (!parts.some(part => isInRange(key, part) && (!rangeEnd || reaches(part.rangeEnd, rangeEnd)))) {
+      if (!parts.some(part => isInRange(key, part) && (!rangeEnd || reachesRangeEnd(part.rangeEnd, rangeEnd)))) {
         throw new EtcdscopeError('auth.permissionDenied');
       }
     }

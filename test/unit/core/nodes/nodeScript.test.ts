@@ -3,10 +3,10 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { assumeSetup, distributionOf } from '../../../../src/core/nodes/distributions';
 import { writeCommands, writeScript } from '../../../../src/core/nodes/nodeScript';
-import { blanks, type NodeSetup, systems } from '../../../../src/core/nodes/nodeSetup';
+import { type NodeSetup, setupPlaceholders, systems } from '../../../../src/core/nodes/nodeSetup';
 import { type NodeStep, stepsOn } from '../../../../src/core/nodes/nodeStep';
 import { chooseRevision } from '../../../../src/core/nodes/planRestore';
-import { check, waitUntil } from '../../../../src/core/nodes/scriptGuards';
+import { requireCondition, waitUntil } from '../../../../src/core/nodes/scriptGuards';
 import { printSteps } from '../../../../src/report/printSteps';
 import { skip } from '../../../support/skip';
 
@@ -70,14 +70,18 @@ for (const [shell, args] of Object.entries(shells)) {
 
     it('ends at a check or a wait that fails, and leaves the shell as it was', () => {
       const block = (command: string) => writeScript(node, 'run', ['echo "$run"', command, 'echo later']);
-      const blocks = [check('false', 'wrong'), waitUntil(0, 'false', 'late'), waitUntil(9, 'true', 'late')].map(block);
+      const blocks = [
+        requireCondition('false', 'wrong'),
+        waitUntil(0, 'false', 'late'),
+        waitUntil(9, 'true', 'late'),
+      ].map(block);
       assert.equal(paste([...blocks, 'echo "[$run]"'], process.env.PATH), 'run\nwrong\nrun\nlate\nrun\nlater\n[]\n');
     });
 
     it('runs only after its blanks are filled in', () => {
-      const block = writeScript(node, 'run', [`echo ${blanks.address}`]);
+      const block = writeScript(node, 'run', [`echo ${setupPlaceholders.address}`]);
       assert.equal(
-        paste([block, block.replaceAll(blanks.address, '10.0.0.2')]),
+        paste([block, block.replaceAll(setupPlaceholders.address, '10.0.0.2')]),
         'Replace NEW_ADDRESS everywhere first.\n10.0.0.2\n',
       );
     });

@@ -3,7 +3,7 @@ import { readdir, symlink, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hasCode } from '../../../../src/core/base/errors';
 import { RunJournal } from '../../../../src/core/operations/internal/runJournal';
-import { pathOf } from '../../../../src/core/operations/planJournal';
+import { journalPath } from '../../../../src/core/operations/planJournal';
 import { temporaryFolder } from '../../../support/temporaryFolder';
 
 const clusterId = 99n;
@@ -52,7 +52,7 @@ describe('the journal of a guided operation', () => {
     const [here = '', there = ''] = await namesOf(temporaryFolder(), 2);
     const slept = await RunJournal.begin(clusterId, 2, here);
     assert.equal(await slept.finishStep(), true);
-    await utimes(pathOf(clusterId, here), 0, 0);
+    await utimes(journalPath(clusterId, here), 0, 0);
     const later = await RunJournal.begin(clusterId, 2, there);
     assert.equal(await slept.finishStep(), false);
     await slept.end();

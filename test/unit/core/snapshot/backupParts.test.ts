@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import { chooseParts, endStoreAt, listEnds, listParts, type Moment } from '../../../../src/core/snapshot/backupParts';
+import {
+  chooseParts,
+  endStoreAt,
+  listLastBackupParts,
+  listParts,
+  type Moment,
+} from '../../../../src/core/snapshot/backupParts';
 
 describe('the parts of a store', () => {
   const ranges = [
@@ -26,7 +32,7 @@ describe('the parts of a store', () => {
     assert.deepEqual(choose('Incr 11 20'), ['Full 0 10', 'Incr 11 20'].map(partOf));
     assert.deepEqual(choose('Full 0 60'), [partOf('Full 0 60')]);
     assert.deepEqual(choose('Incr 9 10'), ['Incr 7 8', 'Incr 9 10'].map(partOf));
-    assert.deepEqual(listEnds(parts), ['Incr 9 10', 'Incr 11 20', 'Incr 32 40', 'Full 0 60'].map(partOf));
+    assert.deepEqual(listLastBackupParts(parts), ['Incr 9 10', 'Incr 11 20', 'Incr 32 40', 'Full 0 60'].map(partOf));
   });
 
   it('end with the first one that reaches a moment, and that has a full backup before it', () => {

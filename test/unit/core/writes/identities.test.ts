@@ -5,7 +5,7 @@ import type { JsonObject } from '../../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import type { PlannedChange } from '../../../../src/core/writes/changePlan';
 import { withIdentities } from '../../../../src/core/writes/objectIdentities';
-import { linksOf } from '../../../../src/core/writes/objectLinks';
+import { readObjectLinks } from '../../../../src/core/writes/objectLinks';
 import { plainCodec } from '../../../../src/core/writes/valueCodec';
 
 describe('objects that are copied into a cluster', () => {
@@ -31,7 +31,7 @@ describe('objects that are copied into a cluster', () => {
     assert.ok(Date.parse(String(creationTimestamp)) > 0);
     // Refused as a new object, because only an API server can allocate its address.
     const [service = assert.fail()] = await adapt([change('/registry/services/specs/shop/x', object('Service', {}))]);
-    assert.ok(linksOf(service.value ?? assert.fail()).uid);
+    assert.ok(readObjectLinks(service.value ?? assert.fail()).uid);
   });
 
   it('keep the uid of the object that they overwrite, which their dependents follow', async () => {
@@ -50,11 +50,11 @@ describe('objects that are copied into a cluster', () => {
       ),
     ];
     const [map, secret, bare = assert.fail()] = await adapt(changes);
-    assert.equal(linksOf(map?.value ?? assert.fail()).uid, b);
-    assert.equal(linksOf(secret?.value ?? assert.fail()).owners[0]?.uid, b);
+    assert.equal(readObjectLinks(map?.value ?? assert.fail()).uid, b);
+    assert.equal(readObjectLinks(secret?.value ?? assert.fail()).owners[0]?.uid, b);
     assert.deepEqual([metadataOf(bare).uid, metadataOf(bare).creationTimestamp], [b, '2026-01-01T00:00:00Z']);
     assert.equal(
-      linksOf((await adapt(changes, false))[0]?.value ?? assert.fail()).uid,
+      readObjectLinks((await adapt(changes, false))[0]?.value ?? assert.fail()).uid,
       a,
       'without an API server, copies are exact',
     );

@@ -10,7 +10,7 @@ import { renderJson } from '../../../../src/core/kubernetes/renderValue';
 import type { AddressConflict } from '../../../../src/core/writes/addressConflicts';
 import { type Binding, type ClaimBinding, withBinding } from '../../../../src/core/writes/internal/restoration/binding';
 import { type FormerKey, planRestoration } from '../../../../src/core/writes/restoration';
-import { findObstacles } from '../../../../src/core/writes/restoreObstacles';
+import { findRestoreObstacles } from '../../../../src/core/writes/restoreObstacles';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 
@@ -74,7 +74,7 @@ async function obstaclesOf(
     keys.push({ key, revision, expectedModRevision: current?.modRevision ?? 0n });
   }
   const source = { reader, codec };
-  return findObstacles(source, source, await planRestoration(source, reader, keys));
+  return findRestoreObstacles(source, source, await planRestoration(source, reader, keys));
 }
 
 const textOf = ({ key, address, holder }: AddressConflict) => [

@@ -3,7 +3,7 @@ import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { planReturn } from '../../../../src/core/writes/internal/restoration/planReturn';
 import { replaceUids } from '../../../../src/core/writes/internal/restoration/replaceUids';
-import { linksOf } from '../../../../src/core/writes/objectLinks';
+import { readObjectLinks } from '../../../../src/core/writes/objectLinks';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 
@@ -11,7 +11,7 @@ describe('returning Kubernetes objects', () => {
   it('write volumes after their claims, because Kubernetes deletes a volume without its claim', async () => {
     const keys = storedKeys()
       .filter(({ key }) => /\/(persistentvolume|statefulsets|namespaces)/.test(keyText(key)))
-      .map(({ key, value }) => ({ key, links: linksOf(value), exists: false }));
+      .map(({ key, value }) => ({ key, links: readObjectLinks(value), exists: false }));
     const written = (await planReturn(new MemoryReader(), keys)).parts.flat().map(({ key }) => keyText(key));
     assert.equal(written.length, keys.length);
     const volumes = written.filter(key => key.includes('/persistentvolumes/'));
@@ -29,7 +29,7 @@ describe('returning Kubernetes objects', () => {
         uid: `uid${index}`,
       }));
       const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', ownerReferences } };
-      return { key, links: linksOf(bytesFromText(JSON.stringify(object))), exists: false };
+      return { key, links: readObjectLinks(bytesFromText(JSON.stringify(object))), exists: false };
     };
     assert.equal((await planReturn(new MemoryReader(), [owned(2)])).ownerless.length, 1);
     assert.equal((await planReturn(new MemoryReader(), [owned(100_000)])).ownerless.length, 0);

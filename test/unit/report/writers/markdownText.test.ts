@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import MarkdownIt from 'markdown-it';
-import { visible } from '../../../../src/core/base/visibleText';
+import { visibleText } from '../../../../src/core/base/visibleText';
 import type { Prose } from '../../../../src/report/reportView';
 import { markdownCode, markdownTable, markdownText } from '../../../../src/report/writers/markdownText';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
@@ -70,7 +70,7 @@ describe('text from a cluster in Markdown', () => {
         );
       }
       const shown = renderer.render(markdownText(hostile)).replaceAll(/<\/?\w+>/g, '');
-      assert.equal(unescaped(shown).trim(), visible(hostile).trim());
+      assert.equal(unescaped(shown).trim(), visibleText(hostile).trim());
     });
   }
 

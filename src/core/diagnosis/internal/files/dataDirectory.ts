@@ -10,9 +10,9 @@ import { hasCode, throwUnless } from '../../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../../base/regularFile';
 import { readFields, WireReader } from '../../../kubernetes/wireReader';
 import { segmentsIn } from '../../../snapshot/logFiles';
-import { describeSnapshot, readBesideEtcd } from '../../../snapshot/openSnapshot';
+import { describeSnapshot, readWhileEtcdWrites } from '../../../snapshot/openSnapshot';
 import { type JobOptions, runJob } from '../../../snapshot/runJob';
-import { findRelease } from '../../../snapshot/snapshotDescription';
+import { findDatabaseRelease } from '../../../snapshot/snapshotDescription';
 import type { DataDirectory, DirectoryProblem } from '../../memberDirectory';
 
 /** Bytes. A snap file has the members, and the keys of the v2 API. */
@@ -24,7 +24,7 @@ const maxSnaps = 10;
  * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.changed`, `cancelled`.
  */
 export async function readDataDirectory(name: string, path: string, options: JobOptions): Promise<DataDirectory> {
-  return await readBesideEtcd(join(path, 'snap', 'db'), () => readFiles(name, path, options), canComeFromWrites);
+  return await readWhileEtcdWrites(join(path, 'snap', 'db'), () => readFiles(name, path, options), canComeFromWrites);
 }
 
 /**
@@ -52,7 +52,7 @@ async function readFiles(name: string, path: string, options: JobOptions): Promi
     });
   }
   const facts = typeof database === 'object' ? database : undefined;
-  const release = facts && findRelease(facts);
+  const release = facts && findDatabaseRelease(facts);
   const found = { name, database, log, snaps, release };
   return { ...found, problem: problemOf(found, names) };
 }

@@ -1,6 +1,6 @@
 /** Finds out what runs etcd, from what stands around its lines: commands, prefixes and the words of other programs. */
 
-import { recognizeWords } from '../../../nodes/distributions';
+import { recognizeSystemInText } from '../../../nodes/distributions';
 import type { System } from '../../../nodes/nodeSetup';
 import type { ReadLog } from '../logs/logReader';
 
@@ -24,7 +24,7 @@ export function readSigns(start: string, { otherLines, programs }: ReadLog): Pas
     ...[...otherLines.values()].slice(0, maxLines),
     ...programs.flatMap(({ program, signals }) => [program, ...Array.from(signals.values(), ({ last }) => last.text)]),
   ];
-  const system = recognizeWords(words.map(line => line.slice(0, maxLine)).join('\n'));
+  const system = recognizeSystemInText(words.map(line => line.slice(0, maxLine)).join('\n'));
   if (ofCompose.test(start)) {
     return { system, runtime: 'compose' };
   }

@@ -6,9 +6,9 @@ import { groupBy } from '../../../base/collections';
 import type { NodeProfile } from '../../../nodes/nodeProfile';
 import type { Evidence } from '../../evidence';
 import { elapsedBetween, hour, isAfter, minute, second } from '../../evidence';
-import type { Member } from '../../knownMember';
-import type { Run, Signal } from '../../memberRun';
-import { lastOf, maxExcerptLines, signalsOf } from '../../memberRun';
+import type { KnownMember } from '../../knownMember';
+import type { MemberRun, Signal } from '../../memberRun';
+import { findLastSignal, maxExcerptLines, signalsOf } from '../../memberRun';
 import type { ProgramMessageId } from '../../programMessages';
 import { findProgramMessage, programMessages } from '../../programMessages';
 import { folderOf, isDumpOfObjects } from '../bundleLayouts';
@@ -33,8 +33,8 @@ const outages: readonly Signal['reason'][] = ['refused', 'timeout', 'closed', 'c
 /** @param serving The members that have a leader. */
 export function judgeReports(
   files: readonly ReadFile[],
-  members: readonly Member[],
-  serving: readonly Member[],
+  members: readonly KnownMember[],
+  serving: readonly KnownMember[],
 ): readonly Report[] {
   const areAllServing =
     serving.length > 0 && members.every(member => member.runs.length === 0 || serving.includes(member));
@@ -69,14 +69,14 @@ export function judgeReports(
   });
 }
 
-function isOutdated(run: Run, end: number, { kind, last }: Signal): boolean {
+function isOutdated(run: MemberRun, end: number, { kind, last }: Signal): boolean {
   const isExcerpt = run.lines < maxExcerptLines && end === run.to;
   const maxAgeInFullLog = kind === 'clientFailed' || kind === 'clientRefused' ? minute : maxPause;
   const maxAge = isExcerpt ? hour : maxAgeInFullLog;
   const isOld = last.time > 0 && elapsedBetween(last.time, end) > maxAge;
   // A program in a loop of failed starts ends again within that time.
   const hasSurvived = kind === 'fatalLine' && !isExcerpt && last.time > 0 && run.to - last.time > minute;
-  return kind === 'pastError' || isOld || hasSurvived || isAfter(lastOf(run, 'recovered'), last);
+  return kind === 'pastError' || isOld || hasSurvived || isAfter(findLastSignal(run, 'recovered'), last);
 }
 
 function isNamedCause({ kind, detail }: Signal): boolean {
@@ -101,7 +101,7 @@ function isDisprovedBy({ endpoint }: NodeProfile, signal: Signal): boolean {
 }
 
 /** A kubelet ends at each boot if it is faster than containerd. */
-function hasRestarted({ launcher }: NodeProfile, { program }: Run, { kind }: Signal): boolean {
+function hasRestarted({ launcher }: NodeProfile, { program }: MemberRun, { kind }: Signal): boolean {
   return kind === 'fatalLine' && launcher?.state === 'active' && launcher.service?.startsWith(program) === true;
 }
 

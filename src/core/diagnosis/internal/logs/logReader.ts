@@ -3,7 +3,7 @@
 import { withoutUsers } from '../../../kubernetes/hideCredentials';
 import { findArea, readOwnFrame } from '../../codeAreas';
 import { hour, maxTime } from '../../evidence';
-import { maxExcerptLines, newRun, type Run } from '../../memberRun';
+import { type MemberRun, maxExcerptLines, newRun } from '../../memberRun';
 import { findProgramMessage, programMessages } from '../../programMessages';
 import { findPod } from '../bundleLayouts';
 import { Continuations, isQuoted, libraryLine, shapeOf } from './embeddedLines';
@@ -18,9 +18,9 @@ import { joinWrappedLines } from './wrappedLines';
 /** What one file has. */
 export interface ReadLog {
   /** Of each host or container in it, oldest first. */
-  readonly runs: readonly Run[];
+  readonly runs: readonly MemberRun[];
   /** The other programs that say anything about etcd. */
-  readonly programs: readonly Run[];
+  readonly programs: readonly MemberRun[];
   /**
    * The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has
    * pasted.
@@ -66,7 +66,7 @@ const lastWords =
   /^(?:panic: |fatal error: |SIG[A-Z]{3,4}: |failed to start etcd|creating \w+ listener failed|failed to verify flags|error verifying flags)/;
 
 interface Stream {
-  readonly runs: Run[];
+  readonly runs: MemberRun[];
   recorder: RunRecorder;
   stage: number;
   /** The last line that has its own time. */
@@ -369,7 +369,7 @@ export class LogReader {
     stream.dated = Number.isNaN(line.time) ? stream.dated : line;
   }
 
-  private forgetOldRuns(runs: Run[]): void {
+  private forgetOldRuns(runs: MemberRun[]): void {
     const old = runs.at(-maxDetailedRuns);
     for (const [key, { kind }] of old?.signals ?? []) {
       if (!['fault', 'killed', 'exited', 'stopSignal', 'ready', 'restored'].includes(kind)) {
@@ -399,7 +399,7 @@ export class LogReader {
 }
 
 /** `etcd --version` prints the line with which etcd 3.4 starts. */
-function isOfProcess({ signals, lines, program }: Run): boolean {
+function isOfProcess({ signals, lines, program }: MemberRun): boolean {
   return signals.size > 0 && !(lines === 1 && signals.has('starting') && program === '');
 }
 

@@ -1,7 +1,7 @@
 /** Records what the programs around etcd say in one file: its clients, and those that start it. */
 
 import { maxTime, unknownYear } from '../../evidence';
-import { newRun, type Run } from '../../memberRun';
+import { type MemberRun, newRun } from '../../memberRun';
 import { findProgramMessage, type ProgramMessageId, programMessages } from '../../programMessages';
 import { refusalIn } from '../../startRefusals';
 import { isDumpOfObjects } from '../bundleLayouts';
@@ -143,7 +143,7 @@ export class ProgramLogs {
   }
 
   /** Returns the programs that say anything about etcd, or that would. */
-  finish(): readonly Run[] {
+  finish(): readonly MemberRun[] {
     return [...this.programs.values()]
       .filter(({ recorder: { run }, isRelated }) => run.signals.size > 0 || (isRelated && run.to > 0))
       .map(({ recorder }) => recorder.run);

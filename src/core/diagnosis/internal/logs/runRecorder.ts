@@ -1,8 +1,8 @@
 /** Records what the lines of one process say. Memory does not grow with the length of a log. */
 
-import { limitOfCopy } from '../../../keyspace/copyKeyspace';
+import { copyRequestLimit } from '../../../keyspace/copyKeyspace';
 import { type Evidence, minute, second } from '../../evidence';
-import { type Cost, mergedSpans, type Run, type Signal, type SignalKind } from '../../memberRun';
+import { type Cost, type MemberRun, mergedSpans, type Signal, type SignalKind } from '../../memberRun';
 import { flagName, flagsIn } from '../../settingsFile';
 import type { Meaning } from './knownMessages';
 import { decoded, durationOf, fieldOf, type LogLine, withoutRequests } from './logLine';
@@ -52,7 +52,7 @@ export class RunRecorder {
   /** The length of a silence from which it separates two slow periods, in milliseconds. */
   private spanGap = 5 * second;
 
-  constructor(readonly run: Run) {}
+  constructor(readonly run: MemberRun) {}
 
   /** Counts a line as a signal. A run that has too many different ones keeps only their kinds. */
   signal(kind: SignalKind, at: NumberedLine, { peer = '', reason, detail = '', took = 0 }: Facts = {}): void {
@@ -323,7 +323,7 @@ export class RunRecorder {
     }
   }
 
-  private role({ time }: NumberedLine, role: Run['roles'][number]['role']): void {
+  private role({ time }: NumberedLine, role: MemberRun['roles'][number]['role']): void {
     const { run } = this;
     if (run.roles.at(-1)?.role !== role && run.roles.push({ time, role }) > 2 * maxRoles) {
       run.roles = run.roles.slice(-maxRoles);
@@ -401,7 +401,7 @@ export class RunRecorder {
       // The last segment of a key is omitted, so that the pages of a list, and the objects of a kind, count together.
       const request = groups.request ?? fields;
       const [, directory = ''] = /key:\\*"([^"\\]{0,200}\/)?/.exec(request) ?? [];
-      if (!request.includes(`limit:${limitOfCopy}`)) {
+      if (!request.includes(`limit:${copyRequestLimit}`)) {
         this.cost(this.run.ranges, directory, at, took, [keys, bytes]);
       }
     }

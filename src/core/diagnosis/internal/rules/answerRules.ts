@@ -4,10 +4,10 @@ import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, hour } from '../../evidence';
 import { certain, isExplained, likely, type Rule } from '../../finding';
 import { defaultQuota, findUnusedDatabases } from '../../findingDetails';
-import { flagOf, type Member } from '../../knownMember';
+import { flagOf, type KnownMember } from '../../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../../liveAnswer';
-import { endOf, lastOf } from '../../memberRun';
-import { isSeparate } from '../../membership';
+import { findExitLine, findLastSignal } from '../../memberRun';
+import { isSplitOff } from '../../membership';
 import { maxShareWithRoom } from './loadRules';
 import { restoreOf } from './membershipRules';
 
@@ -34,15 +34,15 @@ export const startedEmpty: Rule = ({ members, main }) =>
   });
 
 /** Returns the databases that a member does not use, and the last line of an earlier process that had data. */
-function findOlderData(member: Member): readonly Evidence[] {
-  const served = member.runs.slice(0, -1).flatMap(run => lastOf(run, 'ready') ?? []);
+function findOlderData(member: KnownMember): readonly Evidence[] {
+  const served = member.runs.slice(0, -1).flatMap(run => findLastSignal(run, 'ready') ?? []);
   return [...findUnusedDatabases(member), ...(findFounding(member) ? served.slice(-1) : [])];
 }
 
 /** With data, etcd logs "restarting". Among peers, a member that has lost its data fails or is sent theirs. */
-function findFounding(member: Member): Evidence | undefined {
+function findFounding(member: KnownMember): Evidence | undefined {
   const run = currentRun(member);
-  const identity = lastOf(run, 'identity');
+  const identity = findLastSignal(run, 'identity');
   return /\bstarting/.test(identity?.text ?? '') && run?.voters?.length === 1 ? identity : undefined;
 }
 
@@ -51,15 +51,19 @@ export const startedEmptyByLog: Rule = ({ members }, earlier) =>
   members.flatMap(member => {
     const founding = findFounding(member);
     const older = findOlderData(member);
-    return founding && older.length > 0 && !member.answer && !endOf(currentRun(member)) && !isExplained(earlier, member)
+    return founding &&
+      older.length > 0 &&
+      !member.answer &&
+      !findExitLine(currentRun(member)) &&
+      !isExplained(earlier, member)
       ? [likely('started-empty', [member], [founding, ...older])]
       : [];
   });
 
 /** Returns true for a member that the cluster lists, but that answers for a different one. */
-function isOutsider(main: LiveAnswer | undefined, { answer, listed }: Member): boolean {
+function isOutsider(main: LiveAnswer | undefined, { answer, listed }: KnownMember): boolean {
   return (
-    answer !== undefined && listed !== undefined && main?.members.includes(listed) === true && isSeparate(answer, main)
+    answer !== undefined && listed !== undefined && main?.members.includes(listed) === true && isSplitOff(answer, main)
   );
 }
 
@@ -101,7 +105,7 @@ export const neverStarted: Rule = ({ members, main }) =>
 
 export const answeredSpaceAlarm: Rule = ({ members }) => {
   const full = members.flatMap(({ answer }) => (answer?.alarms.includes('NOSPACE') ? answer.evidence : []));
-  const hasRoom = (member: Member) => {
+  const hasRoom = (member: KnownMember) => {
     // k0s writes the flags of etcd to no file.
     const flag = flagOf(member, 'quota-backend-bytes') ?? member.node?.processFlags?.get('quota-backend-bytes');
     const configured = Number(flag) || (member.node && defaultQuota);

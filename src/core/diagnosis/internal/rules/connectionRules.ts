@@ -4,24 +4,24 @@ import { isIP } from 'node:net';
 import { presentItems } from '../../../base/collections';
 import { addressOf, hostOf } from '../../../nodes/urlParts';
 import { type FoundCertificate, isSignedBy } from '../../certificateFile';
-import { type Cluster, currentRun, type Failure, isRecent } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, type Failure, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, second } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
-import { certificatesOf, flagOf, type Member, peerUrlOf } from '../../knownMember';
-import { endOf, lastAbout, type Run, type Signal, signalsOf } from '../../memberRun';
+import { certificatesOf, flagOf, type KnownMember, peerUrlOf } from '../../knownMember';
+import { findExitLine, lastAbout, type MemberRun, type Signal, signalsOf } from '../../memberRun';
 import type { Reason } from '../logs/reasons';
 import { listedUrlOf } from './membershipRules';
 
 /** A handshake that fails. Each side is undefined for a client, and for a member that is unknown. */
 export interface Handshake {
-  readonly reporter: Member | undefined;
-  readonly other: Member | undefined;
+  readonly reporter: KnownMember | undefined;
+  readonly other: KnownMember | undefined;
   readonly isBetweenPeers: boolean;
   readonly signal: Signal;
 }
 
 /** Returns the failing handshakes with one of some reasons, at the end of the logs. */
-export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): readonly Handshake[] {
+export function handshakesOf(cluster: DiagnosedCluster, ...reasons: readonly Reason[]): readonly Handshake[] {
   const { members, failures, clientErrors } = cluster;
   const at = (host: string) =>
     members.filter(member =>
@@ -51,14 +51,14 @@ export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): r
         isRecent(run, signal.last) &&
         !isGateway &&
         !isOver &&
-        !(endOf(run) && run.to - signal.last.time > 10 * second)
+        !(findExitLine(run) && run.to - signal.last.time > 10 * second)
         ? [{ reporter, other, isBetweenPeers, signal }]
         : [];
     });
   });
   const joins = members.flatMap(reporter =>
     signalsOf(currentRun(reporter), 'joinFailed')
-      .filter(() => endOf(currentRun(reporter)))
+      .filter(() => findExitLine(currentRun(reporter)))
       .map(signal => ({ reporter, other: at(hostOf(signal.detail))[0], isBetweenPeers: true, signal })),
   );
   return [
@@ -76,8 +76,8 @@ export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): r
 
 /** Returns the ids of the peers from which a rejected handshake can have come. */
 function listPossiblePeers(
-  run: Run | undefined,
-  caller: Member | undefined,
+  run: MemberRun | undefined,
+  caller: KnownMember | undefined,
   isBetweenPeers: boolean,
 ): readonly string[] {
   if (caller) {
@@ -96,7 +96,7 @@ function isFlood({ count, first, last }: Signal): boolean {
 }
 
 /** Returns the members whose certificates are refused. */
-function subjectsOf(handshakes: readonly Handshake[]): readonly Member[] {
+function subjectsOf(handshakes: readonly Handshake[]): readonly KnownMember[] {
   return [
     ...new Set(
       handshakes.flatMap(({ reporter, other, signal }) => (signal.reason?.startsWith('own') ? reporter : other) ?? []),
@@ -118,7 +118,7 @@ function roleIn(handshakes: readonly Handshake[]): string {
 }
 
 /** Returns the one member that takes part in all failures with two others: the same error appears on both sides. */
-function oddOneOut(handshakes: readonly Handshake[]): readonly Member[] | undefined {
+function oddOneOut(handshakes: readonly Handshake[]): readonly KnownMember[] | undefined {
   const pairs = handshakes.filter(({ reporter, other }) => reporter && other);
   const all = [...new Set(pairs.flatMap(({ reporter, other }) => [reporter, other]))];
   const odd = all.find(member => pairs.every(({ reporter, other }) => reporter === member || other === member));
@@ -161,10 +161,10 @@ export const schemeMismatch: Rule = (cluster, earlier) => {
 };
 
 interface OwnedCertificate extends FoundCertificate {
-  readonly member: Member | undefined;
+  readonly member: KnownMember | undefined;
 }
 
-export function allCertificates({ members, files }: Cluster): readonly OwnedCertificate[] {
+export function allCertificates({ members, files }: DiagnosedCluster): readonly OwnedCertificate[] {
   const owned = members.flatMap(member => certificatesOf(member).map(found => ({ ...found, member })));
   const others = files.filter(file => !members.some(member => member.files.includes(file)));
   return [
@@ -227,8 +227,8 @@ export const certificates: Rule = (cluster, earlier) => {
       keyUsage &&
       !keyUsage.includes(clientAuth),
   );
-  const hasCause = (member: Member | undefined, cause: CauseId) =>
-    earlier.some(({ id, members: own }) => id === cause && own.includes(member as Member));
+  const hasCause = (member: KnownMember | undefined, cause: CauseId) =>
+    earlier.some(({ id, members: own }) => id === cause && own.includes(member as KnownMember));
   const found = presentItems([
     ...certificateCause('cert-expired', expiries, expired, true, Number.isFinite(time) ? time : undefined),
     ...certificateCause(
@@ -285,7 +285,7 @@ function lacksName({ certificate, role, member, evidence }: OwnedCertificate): b
   );
 }
 
-function findAdvertisedUrls(member: Member, role: FoundCertificate['role']): string | undefined {
+function findAdvertisedUrls(member: KnownMember, role: FoundCertificate['role']): string | undefined {
   if (role === 'peer') {
     return peerUrlOf(member);
   }
@@ -294,7 +294,7 @@ function findAdvertisedUrls(member: Member, role: FoundCertificate['role']): str
 
 export const unreachablePeers: Rule = (cluster, earlier) => {
   const { failures, runStates } = cluster;
-  const open = failures.filter(({ to }) => !isExplained(earlier, to) && !endOf(currentRun(to)));
+  const open = failures.filter(({ to }) => !isExplained(earlier, to) && !findExitLine(currentRun(to)));
   const runsStill = ({ to, signal }: Failure) => (currentRun(to)?.to ?? 0) >= signal.last.time - 10 * second;
   const dropped = open.filter(
     each =>

@@ -1,16 +1,16 @@
 /** Causes with which a cluster runs, but refuses writes or is slow. */
 
 import { presentItems } from '../../../base/collections';
-import { countOf, quantile } from '../../../health/histogram';
+import { countObservations, quantile } from '../../../health/histogram';
 import { defaultThresholds } from '../../../health/thresholds';
-import { type Cluster, currentRun, isRecent, memberWithId } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, isRecent, memberWithId } from '../../diagnosedCluster';
 import { type Evidence, factIn, hour, isAfter, latestOf, minute, second } from '../../evidence';
 import { certain, type Finding, likely, type Rule } from '../../finding';
-import { costsOf, defaultQuota } from '../../findingDetails';
-import { flagOf, type Member } from '../../knownMember';
+import { defaultQuota, findSlowestRequests } from '../../findingDetails';
+import { flagOf, type KnownMember } from '../../knownMember';
 import {
   type Cost,
-  lastOf,
+  findLastSignal,
   maxExcerptLines,
   type Signal,
   type SignalKind,
@@ -40,7 +40,7 @@ export const alarms: Rule = cluster => {
     const disarmed = latestOf(linesOf(['disarmed'], alarm));
     // Since 3.6, etcd does not log that NOSPACE was disarmed. If that alarm outlasts a defragmentation, it refuses
     // further writes.
-    const cured = alarm === 'NOSPACE' ? latestOf(runs.map(run => lastOf(run, 'defragmented'))) : undefined;
+    const cured = alarm === 'NOSPACE' ? latestOf(runs.map(run => findLastSignal(run, 'defragmented'))) : undefined;
     const refused = linesOf(['applyFailed'], reason).filter(line => isAfter(line, cured));
     const lines = [latestOf(linesOf(['alarm'], alarm)), latestOf(refused)];
     const reported = clientErrors.filter(each => each.reason === reason).map(({ last }) => last);
@@ -59,8 +59,8 @@ export const alarms: Rule = cluster => {
   ]);
 };
 
-function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Finding {
-  const raised = latestOf(members.flatMap(({ runs }) => runs.map(run => lastOf(run, 'alarm', 'overQuota'))));
+function spaceCause({ members, files }: DiagnosedCluster, lines: readonly Evidence[]): Finding {
+  const raised = latestOf(members.flatMap(({ runs }) => runs.map(run => findLastSignal(run, 'alarm', 'overQuota'))));
   const printed = files.flatMap(({ output }) => output?.databases ?? []);
   const uses = members.flatMap(member => {
     const run = currentRun(member);
@@ -73,7 +73,9 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
     );
     // Since 3.6, the alarm is raised without a line, so the size at the start can be from before.
     const isAlarmLogged = raised !== undefined || /^3\.[45]\./.test(run?.version ?? '');
-    const measured = isAlarmLogged ? lastOf(run, 'defragmented', 'opened', 'compacted') : lastOf(run, 'defragmented');
+    const measured = isAlarmLogged
+      ? findLastSignal(run, 'defragmented', 'opened', 'compacted')
+      : findLastSignal(run, 'defragmented');
     const logged = isAfter(measured, raised) ? run?.databaseBytes : undefined;
     // The file of a running member is up to 16 MiB larger than its database.
     const bytes = logged ?? printed.find(({ id }) => member.ids.has(id))?.bytes ?? listed[0];
@@ -83,13 +85,13 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
       defaultQuota;
     return bytes === undefined ? [] : [bytes / quota];
   });
-  const isRaisedNow = members.some(member => lastOf(currentRun(member), 'alarm', 'overQuota'));
+  const isRaisedNow = members.some(member => findLastSignal(currentRun(member), 'alarm', 'overQuota'));
   const hasRoom = uses.length > 0 && uses.every(use => use < maxShareWithRoom);
-  const isDefragmented = members.some(member => isAfter(lastOf(currentRun(member), 'defragmented'), raised));
+  const isDefragmented = members.some(member => isAfter(findLastSignal(currentRun(member), 'defragmented'), raised));
   // A member without room refuses a write before it is applied, and logs nothing (etcdserver/api/v3rpc/quota.go).
   const isApplied = members.some(
     member =>
-      lastOf(currentRun(member), 'ready') &&
+      findLastSignal(currentRun(member), 'ready') &&
       signalsOf(currentRun(member), 'applyFailed').some(({ reason }) => reason === 'noSpace'),
   );
   const isQuotaKnown = members.some(
@@ -109,12 +111,16 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
  * Returns the runs and the signals of the last hour of the logs. Slowness comes and goes, and is still the reason why
  * somebody asks.
  */
-function lastHour({ end }: Cluster, { runs }: Member, kind: SignalKind): readonly Signal[] {
+function lastHour({ end }: DiagnosedCluster, { runs }: KnownMember, kind: SignalKind): readonly Signal[] {
   return runs.flatMap(run => signalsOf(run, kind)).filter(({ last }) => last.time === 0 || end - last.time < hour);
 }
 
 /** Returns the worst period that reaches into the last hour of the logs. */
-function worstPeriod({ end }: Cluster, { runs }: Member, by: 'longest' | 'longestSync'): SlowPeriod | undefined {
+function worstPeriod(
+  { end }: DiagnosedCluster,
+  { runs }: KnownMember,
+  by: 'longest' | 'longestSync',
+): SlowPeriod | undefined {
   const periods = runs.flatMap(({ slowPeriods }) => slowPeriods).filter(({ to }) => to === 0 || end - to < hour);
   return periods.sort((a, b) => b[by] - a[by])[0];
 }
@@ -123,7 +129,7 @@ function worstPeriod({ end }: Cluster, { runs }: Member, by: 'longest' | 'longes
  * Returns the lines that show that the whole process of a member stood still. A slow disk delays neither its timers nor
  * its sockets.
  */
-function pausesOf(cluster: Cluster, member: Member): readonly Evidence[] {
+function pausesOf(cluster: DiagnosedCluster, member: KnownMember): readonly Evidence[] {
   const syncs = lastHour(cluster, member, 'slowSync');
   const timeouts = lastHour(cluster, member, 'peerFailed').filter(
     ({ reason, count }) => reason === 'silent' && count < 10,
@@ -161,7 +167,9 @@ export const slowMember: Rule = cluster =>
     const syncs = lastHour(cluster, member, 'slowSync');
     const count = syncs.reduce((sum, each) => sum + each.count, 0);
     const pauses = pausesOf(cluster, member);
-    const metrics = member.files.find(({ metrics: own }) => own?.walFsync && countOf(own.walFsync) >= 20)?.metrics;
+    const metrics = member.files.find(
+      ({ metrics: own }) => own?.walFsync && countObservations(own.walFsync) >= 20,
+    )?.metrics;
     const p99 = metrics?.walFsync ? (quantile(metrics.walFsync, 0.99) ?? 0) * second : 0;
     const isMeasured = p99 > defaultThresholds.walFsync.critical;
     if (pauses.length > 0 && count < 8) {
@@ -182,7 +190,7 @@ export const slowMember: Rule = cluster =>
   });
 
 /** Returns true if somebody has pasted only the lines that look wrong. */
-export function isExcerpt(members: readonly Member[]): boolean {
+export function isExcerpt(members: readonly KnownMember[]): boolean {
   return members.every(({ runs }) => runs.every(({ hasStart, lines }) => !hasStart && lines < maxExcerptLines));
 }
 
@@ -190,7 +198,7 @@ export const expensiveReads: Rule = (cluster, earlier) => {
   const isLarge = ({ maxBytes, maxKeys }: Cost) => maxBytes >= 5e6 || maxKeys >= 10_000;
   // An API server lists each resource once when it starts.
   const isRepeated = ({ count, total }: Cost) => count >= 3 && total >= 2 * second;
-  const ranges = costsOf(cluster, run => run.ranges).filter(
+  const ranges = findSlowestRequests(cluster, run => run.ranges).filter(
     cost => isLarge(cost) && cluster.end - cost.last.time < hour,
   );
   const hasTimeouts =
@@ -198,7 +206,7 @@ export const expensiveReads: Rule = (cluster, earlier) => {
     earlier.length === 0 &&
     cluster.quorum === 'kept';
   const range = ranges.find(isRepeated) ?? (hasTimeouts || isExcerpt(cluster.members) ? ranges[0] : undefined);
-  const [caller] = costsOf(cluster, run => run.callers).filter(isLarge);
+  const [caller] = findSlowestRequests(cluster, run => run.callers).filter(isLarge);
   const finding = range && isRepeated(range) ? certain : likely;
   return range ? [finding('expensive-reads', [], [range.last, caller?.last], { subject: range.name })] : [];
 };
@@ -217,7 +225,7 @@ export const clockSkew: Rule = (cluster, earlier) => {
 };
 
 /** Returns true if a member answers, and its log has hardly any slow request in the minutes before the probe. */
-function hasRecovered({ node, answer, runs }: Member): boolean {
+function hasRecovered({ node, answer, runs }: KnownMember): boolean {
   const spans = runs.at(-1)?.slowSpans.filter(([, to]) => node && node.probedAt - to < 2 * minute) ?? [];
   return (
     node !== undefined && answer !== undefined && spans.reduce((sum, [from, to]) => sum + to - from, 0) < 10 * second
@@ -225,7 +233,9 @@ function hasRecovered({ node, answer, runs }: Member): boolean {
 }
 
 /** Returns the members that are slow, and much slower than those that are not listed. */
-export function slowMembers(cluster: Cluster): readonly { readonly member: Member; readonly line: Evidence }[] {
+export function slowMembers(
+  cluster: DiagnosedCluster,
+): readonly { readonly member: KnownMember; readonly line: Evidence }[] {
   const totals = cluster.members.flatMap(member => {
     const signals = [...lastHour(cluster, member, 'slowRequest'), ...lastHour(cluster, member, 'lateHeartbeat')];
     const sum = (of: (signal: Signal) => number) => signals.reduce((all, signal) => all + of(signal), 0);

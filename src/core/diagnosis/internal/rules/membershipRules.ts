@@ -1,19 +1,26 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
 
 import { addressOf, hostOf } from '../../../nodes/urlParts';
-import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, isCalledBy, isRecent, memberWithId } from '../../diagnosedCluster';
 import { isAfter, second } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../../finding';
 import { defaultPeerUrl } from '../../findingDetails';
-import { absenceOf, flagOf, type Member, ownPeerUrl } from '../../knownMember';
-import { endOf, faultsOf, lastAbout, lastOf, type Run, signalsOf } from '../../memberRun';
+import { absenceOf, flagOf, type KnownMember, ownPeerUrl } from '../../knownMember';
+import {
+  findExitLine,
+  findLastSignal,
+  lastAbout,
+  listUnresolvedFaults,
+  type MemberRun,
+  signalsOf,
+} from '../../memberRun';
 
 /** Returns the line that shows that the data of a member is from a restore, if that has given it its current ID. */
-export function restoreOf(member: Member) {
+export function restoreOf(member: KnownMember) {
   const { id, clusterId } = member.runs.findLast(run => run.id !== undefined) ?? {};
   return member.runs
     .filter(run => run.id === id && run.clusterId === clusterId)
-    .flatMap(run => lastOf(run, 'restored') ?? [])
+    .flatMap(run => findLastSignal(run, 'restored') ?? [])
     .at(-1);
 }
 
@@ -21,7 +28,7 @@ export function restoreOf(member: Member) {
  * Returns the peer URL of a member in the member list, with the line that has it. Its own list comes first: a restore
  * writes that.
  */
-export function listedUrlOf(member: Member) {
+export function listedUrlOf(member: KnownMember) {
   const run = member.runs.findLast(({ id, peerUrls }) => id !== undefined && peerUrls.has(id));
   const id = run?.id ?? '';
   const evidence = run && (lastAbout(run, id, 'updated') ?? lastAbout(run, id, 'added'));
@@ -46,7 +53,7 @@ export const restoredWrongIdentity: Rule = ({ members, voters }) => {
     const isDefault = listed.url === defaultPeerUrl;
     // A member with the default URL works as long as it is alone.
     const isWrong = differs && (isDefault ? isGrowing : hasTwin || restore !== undefined);
-    const lines = [listed.evidence, restore, lastOf(currentRun(member), 'identity'), joins[0]?.last];
+    const lines = [listed.evidence, restore, findLastSignal(currentRun(member), 'identity'), joins[0]?.last];
     const run = currentRun(member);
     // Only a member with the same ID calls under that ID.
     const twinCall = run && id !== undefined && listed.url === undefined && lastAbout(run, id, 'unknownPeer');
@@ -57,16 +64,18 @@ export const restoredWrongIdentity: Rule = ({ members, voters }) => {
       ? [(restore || hasTwin ? certain : likely)('restored-wrong-identity', [member], lines, { subject: listed.url })]
       : [];
   });
-  const joiners = members.filter(member => lastOf(currentRun(member), 'joinFailed') && endOf(currentRun(member)));
+  const joiners = members.filter(
+    member => findLastSignal(currentRun(member), 'joinFailed') && findExitLine(currentRun(member)),
+  );
   const listed = members.filter(({ listedUrl }) => listedUrl === defaultPeerUrl);
   return wrong.length > 0 || joins.length === 0 || joiners.length === 0
     ? wrong
     : [likely('restored-wrong-identity', listed, [joins[0]?.last], { subject: defaultPeerUrl })];
 };
 
-function mismatchesOf(member: Member) {
+function mismatchesOf(member: KnownMember) {
   const run = currentRun(member);
-  const isCurrent = (own: Run, peer: string) =>
+  const isCurrent = (own: MemberRun, peer: string) =>
     !isAfter(lastAbout(own, peer, 'connected'), lastAbout(own, peer, 'otherCluster'));
   return run
     ? signalsOf(run, 'otherCluster').filter(({ last, peer }) => isRecent(run, last) && isCurrent(run, peer))
@@ -90,12 +99,13 @@ export const restoredAlone: Rule = ({ members }, earlier) => {
         run.from > 0 &&
         run.from < time &&
         run.to > time + 5 * second &&
-        lastOf(run, 'ready')
+        findLastSignal(run, 'ready')
       );
     });
     const isSplit = mismatches.length > 0 && (others.length > 0 || restored.length === 1);
     const own = currentRun(member);
-    const isBehindLeader = lastOf(own, 'restored') && faultsOf(own).some(({ reason }) => reason === 'raft-log-lost');
+    const isBehindLeader =
+      findLastSignal(own, 'restored') && listUnresolvedFaults(own).some(({ reason }) => reason === 'raft-log-lost');
     return (isSplit || runsOn || isBehindLeader) && !isExplained(earlier, member)
       ? [certain('restored-alone', [member], [restore, (mismatchesOf(member)[0] ?? mismatches[0])?.last], { time })]
       : [];
@@ -105,12 +115,13 @@ export const restoredAlone: Rule = ({ members }, earlier) => {
 /** The flag is the remedy if the other members are gone, but not while they run. */
 export const forcedNewCluster: Rule = ({ members }) =>
   members.flatMap(member => {
-    const forced = lastOf(currentRun(member), 'forced');
-    const ready = (run: Run) => signalsOf(run, 'ready')[0]?.first.time ?? (run.hasStart ? Number.MAX_VALUE : run.from);
+    const forced = findLastSignal(currentRun(member), 'forced');
+    const ready = (run: MemberRun) =>
+      signalsOf(run, 'ready')[0]?.first.time ?? (run.hasStart ? Number.MAX_VALUE : run.from);
     const running = members
       .filter(other => other !== member)
       .flatMap(({ runs }) => runs.filter(run => forced && ready(run) < forced.time && run.to > forced.time));
-    return running.length > 0 ? [certain('forced-new-cluster', [member], [forced, ...running.map(endOf)])] : [];
+    return running.length > 0 ? [certain('forced-new-cluster', [member], [forced, ...running.map(findExitLine)])] : [];
   });
 
 export const clusterIdMismatch: Rule = (cluster, earlier) => {
@@ -127,12 +138,12 @@ export const clusterIdMismatch: Rule = (cluster, earlier) => {
 };
 
 /** Returns the members that are not in the cluster of the majority; none if that is unknown. */
-function outsiders(cluster: Cluster): readonly Member[] {
+function outsiders(cluster: DiagnosedCluster): readonly KnownMember[] {
   const { members, runStates } = cluster;
-  const peersOf = (member: Member) => [
+  const peersOf = (member: KnownMember) => [
     ...new Set(mismatchesOf(member).flatMap(({ peer }) => memberWithId(cluster, peer) ?? [])),
   ];
-  const sizeOf = (member: Member) =>
+  const sizeOf = (member: KnownMember) =>
     members.filter(other => currentRun(other)?.clusterId === currentRun(member)?.clusterId).length;
   const known = members.filter(member => currentRun(member)?.clusterId !== undefined);
   const largest = Math.max(...known.map(sizeOf));
@@ -198,12 +209,12 @@ export const addedMemberNotStarted: Rule = (cluster, earlier) =>
     const run = currentRun(from);
     const { peer } = signal;
     const hasRun =
-      from.runs.some(each => lastAbout(each, peer, 'connected')) || to.runs.some(each => lastOf(each, 'ready'));
+      from.runs.some(each => lastAbout(each, peer, 'connected')) || to.runs.some(each => findLastSignal(each, 'ready'));
     if (!run || hasRun || cluster.quorum !== 'lost' || isExplained(earlier, to) || !cluster.voters?.includes(to)) {
       return [];
     }
     const additions = from.runs.map(each =>
-      isAfter(lastAbout(each, peer, 'added'), lastOf(each, 'ready')) && lastOf(each, 'ready')
+      isAfter(lastAbout(each, peer, 'added'), findLastSignal(each, 'ready')) && findLastSignal(each, 'ready')
         ? lastAbout(each, peer, 'added')
         : undefined,
     );
@@ -220,11 +231,11 @@ export const learnerNotPromoted: Rule = (cluster, earlier) => {
   const runs = cluster.members.flatMap(member => currentRun(member) ?? []).sort((a, b) => a.to - b.to);
   const newest = runs
     .filter(({ voters }) => voters)
-    .sort((a, b) => (lastOf(a, 'configuration')?.time ?? 0) - (lastOf(b, 'configuration')?.time ?? 0))
+    .sort((a, b) => (findLastSignal(a, 'configuration')?.time ?? 0) - (findLastSignal(b, 'configuration')?.time ?? 0))
     .at(-1);
   const printed = cluster.members.filter(({ listed }) => listed?.isLearner && listed.name !== '');
   const learners = newest?.learners?.flatMap(id => memberWithId(cluster, id) ?? []) ?? printed;
-  const hasJoined = (member: Member) =>
+  const hasJoined = (member: KnownMember) =>
     cluster.runStates.get(member) === 'serving' ||
     (member.runs.length === 0 && !cluster.failures.some(({ to }) => to === member));
   const refusal = [...runs.flatMap(run => signalsOf(run, 'tooManyLearners')), ...cluster.clientErrors].find(
@@ -232,7 +243,7 @@ export const learnerNotPromoted: Rule = (cluster, earlier) => {
   )?.last;
   const waiting = learners.filter(hasJoined);
   const isUnknown = refusal !== undefined && newest === undefined;
-  const lines = [refusal, lastOf(newest, 'configuration'), waiting[0]?.listed?.evidence];
+  const lines = [refusal, findLastSignal(newest, 'configuration'), waiting[0]?.listed?.evidence];
   return (waiting.length > 0 || isUnknown) && !isExplained(earlier)
     ? [(refusal && !isUnknown ? certain : likely)('learner-not-promoted', waiting, lines)]
     : [];
@@ -245,7 +256,9 @@ export const quorumLost: Rule = ({ voters, members, runStates, failures, quorum 
   const down = all.filter(member => runStates.get(member) === 'down');
   const lines = down.map(
     member =>
-      endOf(currentRun(member)) ?? absenceOf(member) ?? failures.findLast(({ to }) => to === member)?.signal.last,
+      findExitLine(currentRun(member)) ??
+      absenceOf(member) ??
+      failures.findLast(({ to }) => to === member)?.signal.last,
   );
   return all.length > down.length && down.length >= all.length / 2 && !isExplained(earlier)
     ? [(voters ? certain : likely)('quorum-lost', down, lines)]

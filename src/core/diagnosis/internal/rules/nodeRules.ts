@@ -2,21 +2,21 @@
 
 import { isIPv4 } from 'node:net';
 import { textAt } from '../../../kubernetes/json';
-import { manifests } from '../../../nodes/kubeadmLayout';
+import { manifestsFolder } from '../../../nodes/kubeadmLayout';
 import type { NodeCertificate } from '../../../nodes/nodeProfile';
 import { hostOf } from '../../../nodes/urlParts';
 import { currentRun } from '../../diagnosedCluster';
 import { type Evidence, factIn, second } from '../../evidence';
 import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId } from '../../finding';
-import { absenceOf, factOnNode, type Member } from '../../knownMember';
+import { absenceOf, factOnNode, type KnownMember } from '../../knownMember';
 import { isEmptyMember } from '../../liveAnswer';
-import { endOf, faultsOf, lastOf } from '../../memberRun';
+import { findExitLine, findLastSignal, listUnresolvedFaults } from '../../memberRun';
 import { isLiteral } from '../../settingsFile';
 import { folderOf } from '../bundleLayouts';
 import type { ReadFile } from '../readDiagnostics';
 
 /** Returns the files of a member that the kubelet reads, the one with the usual name first. */
-export function listManifests({ files }: Member): readonly ReadFile[] {
+export function listManifests({ files }: KnownMember): readonly ReadFile[] {
   return files.filter(({ manifest }) => manifest).sort((a, b) => a.name.length - b.name.length);
 }
 
@@ -24,7 +24,7 @@ export function listManifests({ files }: Member): readonly ReadFile[] {
  * Returns the further files that define the Pod of a member. The kubelet runs one of them and logs nothing about it:
  * with 1.34.3, `etcd.yaml.bak` replaces `etcd.yaml` within 40 s.
  */
-export function findManifestCopies(member: Member): readonly ReadFile[] {
+export function findManifestCopies(member: KnownMember): readonly ReadFile[] {
   const [first, ...others] = listManifests(member);
   const podName = (file: ReadFile | undefined) => textAt(file?.manifest?.pod, 'metadata', 'name');
   return others.filter(
@@ -36,7 +36,7 @@ export function findManifestCopies(member: Member): readonly ReadFile[] {
 }
 
 /** Returns the flags in a file that the running process does not have. */
-export function findUnappliedFlags(member: Member, file = listManifests(member)[0]): readonly Evidence[] {
+export function findUnappliedFlags(member: KnownMember, file = listManifests(member)[0]): readonly Evidence[] {
   const running = member.node?.processFlags;
   // The last of two values counts.
   const flags = new Map(file?.settings?.settings.filter(({ form }) => form === 'flag').map(flag => [flag.name, flag]));
@@ -57,13 +57,13 @@ export const duplicateManifest: Rule = ({ members, runStates }) =>
     const onlyInCopy = (copy.settings?.settings ?? []).filter(
       ({ name, value }) => !own.some(each => each.name === name && each.value === value),
     );
-    const error = endOf(currentRun(member));
+    const error = findExitLine(currentRun(member));
     const unapplied = findUnappliedFlags(member);
     const isCopyUsed =
       (unapplied.length > 0 && findUnappliedFlags(member, copy).length === 0) ||
       onlyInCopy.some(({ name }) => error?.text.endsWith(`-${name}`));
     // A member that fails for a different reason has that as its cause.
-    const isSuspected = runStates.get(member) === 'down' && faultsOf(currentRun(member)).length === 0;
+    const isSuspected = runStates.get(member) === 'down' && listUnresolvedFaults(currentRun(member)).length === 0;
     const lines = [onlyInCopy[0]?.evidence ?? factIn(copy.name), unapplied[0], error];
     return isCopyUsed || isSuspected
       ? [(isCopyUsed ? certain : likely)('manifest-duplicate', [member], lines, { subject: baseName(copy.name) })]
@@ -99,7 +99,7 @@ export const missingManifest: Rule = ({ members }) =>
     if (!isComplete || isRunning !== false || launcher?.service !== 'kubelet' || launcher.kind === 'manifest') {
       return [];
     }
-    const listing = factOnNode(member, manifests, member.node?.manifests.map(baseName).join(' '));
+    const listing = factOnNode(member, manifestsFolder, member.node?.manifests.map(baseName).join(' '));
     return [certain('manifest-missing', [member], [absenceOf(member), listing], { subject: launcher.path })];
   });
 
@@ -198,7 +198,7 @@ export const nodeWarnings: Rule<SymptomId> = ({ members, main }, causes) =>
     });
 
 /** The files decide about the next start. A log only shows the last one. */
-function findForceFlag(member: Member): Evidence | undefined {
+function findForceFlag(member: KnownMember): Evidence | undefined {
   const name = 'force-new-cluster';
   const settings = member.files.flatMap(file => file.settings?.settings ?? []);
   if (settings.length > 0) {
@@ -206,5 +206,7 @@ function findForceFlag(member: Member): Evidence | undefined {
   }
   const run = currentRun(member);
   const isSet = run?.flags.get(name) === 'true';
-  return endOf(run) ? undefined : (lastOf(run, 'forced') ?? (isSet ? lastOf(run, 'starting') : undefined));
+  return findExitLine(run)
+    ? undefined
+    : (findLastSignal(run, 'forced') ?? (isSet ? findLastSignal(run, 'starting') : undefined));
 }

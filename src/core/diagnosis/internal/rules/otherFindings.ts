@@ -2,12 +2,20 @@
 
 import { presentItems } from '../../../base/collections';
 import { defaultThresholds } from '../../../health/thresholds';
-import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, isRecent, isUnresponsive, memberWithId } from '../../diagnosedCluster';
 import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../../finding';
 import { defaultPeerUrl } from '../../findingDetails';
-import { absenceOf, flagOf, type Member, ownPeerUrl } from '../../knownMember';
-import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, signalsOf } from '../../memberRun';
+import { absenceOf, flagOf, type KnownMember, ownPeerUrl } from '../../knownMember';
+import {
+  findExitLine,
+  findLastSignal,
+  isLeaderless,
+  lastAbout,
+  listUnresolvedFaults,
+  type MemberRun,
+  signalsOf,
+} from '../../memberRun';
 import { findLastLine } from '../unquotedErrors';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { isExcerpt, slowMembers } from './loadRules';
@@ -54,7 +62,7 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
 };
 
 /** Returns the last errors in the logs of a cluster that works. */
-export function otherErrors(cluster: Cluster): readonly Finding<RemarkId>[] {
+export function otherErrors(cluster: DiagnosedCluster): readonly Finding<RemarkId>[] {
   const known = cluster.members
     .flatMap(member => signalsOf(currentRun(member), 'peerFailed', 'readRetry'))
     .map(({ last }) => last);
@@ -63,15 +71,19 @@ export function otherErrors(cluster: Cluster): readonly Finding<RemarkId>[] {
     .map(line => certain('other-errors', [], [line]));
 }
 
-function listPorts({ files }: Member) {
+function listPorts({ files }: KnownMember) {
   return files.flatMap(({ name, port }) => (port ? [{ ...port, line: factIn(name) }] : []));
 }
 
-function describeRefusal({ refusal }: Member): Evidence | undefined {
+function describeRefusal({ refusal }: KnownMember): Evidence | undefined {
   return refusal && factIn(refusal.endpoint, refusal.error?.code);
 }
 
-function findDownSymptom(cluster: Cluster, member: Member, hasCause: boolean): Finding<SymptomId> | undefined {
+function findDownSymptom(
+  cluster: DiagnosedCluster,
+  member: KnownMember,
+  hasCause: boolean,
+): Finding<SymptomId> | undefined {
   const { failures, runStates, voters, main, reports } = cluster;
   const run = currentRun(member);
   const ports = listPorts(member).map(({ line }) => line);
@@ -79,8 +91,10 @@ function findDownSymptom(cluster: Cluster, member: Member, hasCause: boolean): F
   if (runStates.get(member) !== 'down') {
     return undefined;
   }
-  if (faultsOf(run).some(({ reason }) => reason === 'join-failed')) {
-    return hasCause ? undefined : certain('join-failed', [member], [lastOf(run, 'joinFailed'), endOf(run)]);
+  if (listUnresolvedFaults(run).some(({ reason }) => reason === 'join-failed')) {
+    return hasCause
+      ? undefined
+      : certain('join-failed', [member], [findLastSignal(run, 'joinFailed'), findExitLine(run)]);
   }
   const absence = absenceOf(member);
   // A member that is in no list any more has left on purpose.
@@ -92,7 +106,7 @@ function findDownSymptom(cluster: Cluster, member: Member, hasCause: boolean): F
   const lines = [
     absence,
     findLastLine(cluster, run),
-    endOf(run),
+    findExitLine(run),
     latestOf(ofLauncher.map(({ last }) => last)),
     findLastError(run),
     failure,
@@ -103,7 +117,7 @@ function findDownSymptom(cluster: Cluster, member: Member, hasCause: boolean): F
 }
 
 /** Returns the symptom of a member that is not known to be down, but does not serve. */
-function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> | undefined {
+function findWaitSymptom(cluster: DiagnosedCluster, member: KnownMember): Finding<SymptomId> | undefined {
   const { runStates, failures } = cluster;
   const run = currentRun(member);
   const ports = listPorts(member);
@@ -125,7 +139,7 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
     return certain(
       'no-leader',
       [member],
-      [member.answer?.evidence, lastOf(run, 'noLeader') ?? metrics, findLastError(run), waits?.line],
+      [member.answer?.evidence, findLastSignal(run, 'noLeader') ?? metrics, findLastError(run), waits?.line],
       { subject: findSilentVoters(cluster, run).join(', ') },
     );
   }
@@ -133,7 +147,7 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
     return certain(
       'start-unfinished',
       [member],
-      [findLastError(run), findLastLine(cluster, run) ?? lastOf(run, 'starting', 'opened', 'identity')],
+      [findLastError(run), findLastLine(cluster, run) ?? findLastSignal(run, 'starting', 'opened', 'identity')],
     );
   }
   const refused = failures.find(
@@ -154,20 +168,22 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
  * Returns the names of the members that a process has asked for votes, and that have not answered since it had a
  * leader.
  */
-function findSilentVoters(cluster: Cluster, run: Run | undefined): readonly string[] {
+function findSilentVoters(cluster: DiagnosedCluster, run: MemberRun | undefined): readonly string[] {
   return signalsOf(run, 'voteRequest')
-    .filter(({ peer }) => run && !isAfter(lastAbout(run, peer, 'voteResponse'), lastOf(run, 'elected')))
+    .filter(({ peer }) => run && !isAfter(lastAbout(run, peer, 'voteResponse'), findLastSignal(run, 'elected')))
     .map(({ peer }) => memberWithId(cluster, peer)?.name ?? peer);
 }
 
 /** A call whose client gives up, usually after 5 s, is logged only with its duration. */
-function unansweredCalls(member: Member) {
+function unansweredCalls(member: KnownMember) {
   const run = currentRun(member);
   return !run || isLeaderless(run)
     ? []
     : [...run.callers.values()]
         .filter(({ count, total }) => count >= 3 && total / count >= 4 * second)
-        .filter(({ last }) => isRecent(run, last) && last.time - (lastOf(run, 'elected')?.time ?? 0) > 10 * second)
+        .filter(
+          ({ last }) => isRecent(run, last) && last.time - (findLastSignal(run, 'elected')?.time ?? 0) > 10 * second,
+        )
         .map(({ last }) => ({ member, line: last }));
 }
 
@@ -180,7 +196,7 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
     const run = currentRun(member);
     const past = member.runs
       .filter(each => each !== run)
-      .flatMap(each => faultsOf(each)[0]?.first ?? lastOf(each, 'killed') ?? [])
+      .flatMap(each => listUnresolvedFaults(each)[0]?.first ?? findLastSignal(each, 'killed') ?? [])
       .at(-1);
     const minorsOf = (detail: string) => detail.split(' ').map(version => Number(version.split('.')[1]));
     const skip = signalsOf(run, 'upgraded').find(({ detail }) => {
@@ -199,10 +215,11 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
       ...signalsOf(run, 'flagsIgnored').map(({ last }) => certain('flags-ignored', [member], [last])),
       flagOf(member, 'enable-grpc-gateway') === 'false' && certain('gateway-off', [member], []),
       gateway && likely('gateway-refused', [member], [gateway.last]),
-      past && isFine && !endOf(run) && certain('earlier-fault', [member], [past], { time: past.time }),
+      past && isFine && !findExitLine(run) && certain('earlier-fault', [member], [past], { time: past.time }),
       skip && certain('release-skipped', [member], [skip.last]),
       isDefault && certain('default-peer-url', [member], [listed.evidence]),
-      isRetired(cluster, member) && certain('removed-and-stopped', [member], [endOf(run)], { time: endOf(run)?.time }),
+      isRetired(cluster, member) &&
+        certain('removed-and-stopped', [member], [findExitLine(run)], { time: findExitLine(run)?.time }),
     ]);
   });
   const time = Math.min(...expiring.map(({ certificate }) => Date.parse(certificate.validTo)));

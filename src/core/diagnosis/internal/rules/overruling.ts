@@ -4,9 +4,9 @@
  */
 
 import type { NodeProfile } from '../../../nodes/nodeProfile';
-import type { Cluster } from '../../diagnosedCluster';
+import type { DiagnosedCluster } from '../../diagnosedCluster';
 import type { CauseId, Finding } from '../../finding';
-import type { Member } from '../../knownMember';
+import type { KnownMember } from '../../knownMember';
 
 /** What a cause says about the present, if a stronger source can check it. By default: that its members do not work. */
 const claims: Partial<Record<CauseId, 'alarm' | 'certificate' | 'learner' | 'noQuorum' | 'ownData' | 'nothing'>> = {
@@ -32,7 +32,7 @@ const claims: Partial<Record<CauseId, 'alarm' | 'certificate' | 'learner' | 'noQ
 const damages: readonly CauseId[] = ['db-damaged', 'wal-damaged', 'db-not-recoverable'];
 
 /** Returns true if a member answers, has a leader, and belongs to the cluster of the others. */
-export function isProvenHealthy({ main }: Pick<Cluster, 'main'>, { answer }: Member): boolean {
+export function isProvenHealthy({ main }: Pick<DiagnosedCluster, 'main'>, { answer }: KnownMember): boolean {
   return answer?.hasLeader === true && answer.clusterId === main?.clusterId;
 }
 
@@ -40,7 +40,7 @@ export function isProvenHealthy({ main }: Pick<Cluster, 'main'>, { answer }: Mem
 const smallDatabase = 1024 ** 2;
 
 /** Returns true if the probed nodes have lost the data that their logs are about. */
-function hasOnlySmallDatabases({ members }: Cluster): boolean {
+function hasOnlySmallDatabases({ members }: DiagnosedCluster): boolean {
   const nodes = members.flatMap(({ node }) => node ?? []);
   const isSmall = ({ isComplete, databases, dataDirectory }: NodeProfile) =>
     isComplete &&
@@ -49,7 +49,7 @@ function hasOnlySmallDatabases({ members }: Cluster): boolean {
 }
 
 /** Returns true if a line about a refused client has the address of a node whose certificates were checked. */
-function isFromProbedNode({ members }: Cluster, text: string): boolean {
+function isFromProbedNode({ members }: DiagnosedCluster, text: string): boolean {
   const addresses = members.flatMap(({ node }) => node?.addresses ?? []);
   const isCaller = (address: string) => text.includes(`=${address}:`) || text.includes(`=[${address}]:`);
   return /127\.0\.0\.1|\[::1\]/.test(text) || addresses.some(isCaller);
@@ -61,13 +61,13 @@ function isFromProbedNode({ members }: Cluster, text: string): boolean {
  */
 function isAboutFormerData({ id, members, evidence }: Finding): boolean {
   const loggedAt = Math.max(0, ...evidence.map(({ time }) => time));
-  const isReplaced = ({ node, runs }: Member) =>
+  const isReplaced = ({ node, runs }: KnownMember) =>
     node?.hasData && node.isRunning === false && (node.replacedAt ?? 0) > Math.max(loggedAt, runs.at(-1)?.to ?? 0);
   return damages.includes(id) && loggedAt > 0 && members.length > 0 && members.every(isReplaced);
 }
 
 /** Returns a cause from logs without the members for which it is disproved; undefined if nothing remains of it. */
-export function checkAgainstAnswers(cluster: Cluster, finding: Finding): Finding | undefined {
+export function checkAgainstAnswers(cluster: DiagnosedCluster, finding: Finding): Finding | undefined {
   if (isAboutFormerData(finding)) {
     return undefined;
   }
@@ -104,7 +104,7 @@ export function checkAgainstAnswers(cluster: Cluster, finding: Finding): Finding
 
 /** Returns true if a cause from logs only repeats a proven one, or follows from it. */
 export function isCoveredBy(proven: readonly Finding[], { id, members }: Finding): boolean {
-  const hasOwnCause = (member: Member) =>
+  const hasOwnCause = (member: KnownMember) =>
     proven.some(
       each => each.members.includes(member) && each.id !== 'manifest-missing' && !each.id.startsWith('cert-'),
     );

@@ -1,11 +1,11 @@
 /** Trouble that has ended. Bundles are often collected long after it. */
 
 import { presentItems } from '../../../base/collections';
-import type { Cluster } from '../../diagnosedCluster';
+import type { DiagnosedCluster } from '../../diagnosedCluster';
 import { second } from '../../evidence';
 import { certain, type Finding, type RemarkId } from '../../finding';
-import type { Member } from '../../knownMember';
-import { lastOf, type Period, type Run, type Signal, type SlowPeriod, signalsOf } from '../../memberRun';
+import type { KnownMember } from '../../knownMember';
+import { findLastSignal, type MemberRun, type Period, type Signal, type SlowPeriod, signalsOf } from '../../memberRun';
 import { type ProgramMessageId, programMessages } from '../../programMessages';
 
 /** An election takes a few seconds. */
@@ -19,7 +19,10 @@ function isStall({ count, longest }: SlowPeriod): boolean {
 }
 
 /** @param current The findings about the present, whose members are omitted. */
-export function findPastTrouble(cluster: Cluster, current: readonly Finding<string>[]): readonly Finding<RemarkId>[] {
+export function findPastTrouble(
+  cluster: DiagnosedCluster,
+  current: readonly Finding<string>[],
+): readonly Finding<RemarkId>[] {
   const { members, pastReports } = cluster;
   const stalls = members
     .filter(member => !current.some(finding => finding.members.includes(member) || finding.id === 'expensive-reads'))
@@ -48,7 +51,7 @@ function spanOf({ first, last }: Signal): Period {
   return { from: first.time, to: last.time };
 }
 
-function findOutages(member: Member, run: Run): readonly Finding<RemarkId>[] {
+function findOutages(member: KnownMember, run: MemberRun): readonly Finding<RemarkId>[] {
   const leaderless = run.roles.flatMap(({ role, time: from }, index) => {
     const to = run.roles[index + 1]?.time ?? from;
     // Every member starts without a leader.
@@ -57,7 +60,8 @@ function findOutages(member: Member, run: Run): readonly Finding<RemarkId>[] {
   const unreached = signalsOf(run, 'peerFailed').filter(({ count }) => count >= minPeerFailures);
   const alarms = signalsOf(run, 'alarm', 'overQuota');
   return presentItems([
-    leaderless.length > 0 && certain('past-no-leader', [member], [lastOf(run, 'noLeader')], { periods: leaderless }),
+    leaderless.length > 0 &&
+      certain('past-no-leader', [member], [findLastSignal(run, 'noLeader')], { periods: leaderless }),
     ...unreached.map(signal => certain('past-peer-errors', [member], [signal.last], { periods: [spanOf(signal)] })),
     ...alarms.map(signal => certain('past-alarm', [], [signal.last], { periods: [spanOf(signal)] })),
   ]);

@@ -1,11 +1,11 @@
 /** What follows from the words of the programs around etcd. */
 
 import { addressOf } from '../../../nodes/urlParts';
-import { type Cluster, currentRun, isRecent } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, isRecent } from '../../diagnosedCluster';
 import { type Evidence, isAfter, latestOf } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule, type SymptomId } from '../../finding';
-import type { Member } from '../../knownMember';
-import { lastOf, type Run, signalsOf } from '../../memberRun';
+import type { KnownMember } from '../../knownMember';
+import { findLastSignal, type MemberRun, signalsOf } from '../../memberRun';
 import {
   findSubject,
   type ProgramMessage,
@@ -38,7 +38,7 @@ const guesses: readonly ProgramMessageId[] = [
 ];
 
 /** Returns the current reports of a kind, in the order of the table. */
-function findMessages({ reports }: Cluster, kind: ProgramMessage['kind']) {
+function findMessages({ reports }: DiagnosedCluster, kind: ProgramMessage['kind']) {
   return programMessageIds
     .filter(message => programMessages[message].kind === kind)
     .flatMap(message => {
@@ -70,14 +70,14 @@ const definiteFailures: readonly Reason[] = ['ownRefused', 'noAddress', 'noRoute
 const unansweredCalls: readonly Reason[] = ['timeout', 'silent', 'closed', 'cut'];
 
 /** Returns true if only a supervisor speaks of a process. */
-function hasOnlyEnded(run: Run | undefined): boolean {
+function hasOnlyEnded(run: MemberRun | undefined): boolean {
   return run !== undefined && signalsOf(run, 'exited').length === run.signals.size;
 }
 
 /** Returns what the programs say if no cause is known, the most definite first. */
-export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomId>[] {
+export function findProgramSymptoms(cluster: DiagnosedCluster): readonly Finding<SymptomId>[] {
   const { clientErrors, reports, members, quorum } = cluster;
-  const isSilent = (member: Member) =>
+  const isSilent = (member: KnownMember) =>
     cluster.runStates.get(member) === 'unknown' || (!member.node && hasOnlyEnded(currentRun(member)));
   const isNothingKnown = clientErrors.length === 0 && members.every(isSilent);
   const [first, ...others] = [
@@ -116,7 +116,7 @@ export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomI
 }
 
 /** Returns the endpoints that fail beside others that do not. The client then works, so the fault is theirs. */
-function compareEndpoints({ files }: Cluster): Finding<SymptomId> | undefined {
+function compareEndpoints({ files }: DiagnosedCluster): Finding<SymptomId> | undefined {
   const rows = files.flatMap(({ output }) => output?.endpoints ?? []);
   // If a command was repeated, its last output counts.
   const endpoints = [...new Map(rows.map(row => [addressOf(row.address), row])).values()];
@@ -130,7 +130,7 @@ function compareEndpoints({ files }: Cluster): Finding<SymptomId> | undefined {
 }
 
 /** Returns the last error of each member and of each program. */
-export function findWorstLines({ members, reports, pastReports, files }: Cluster): readonly Evidence[] {
+export function findWorstLines({ members, reports, pastReports, files }: DiagnosedCluster): readonly Evidence[] {
   if (members.length + reports.length + pastReports.length === 0) {
     return files.flatMap(({ errors = [] }) => errors.at(-1)?.line ?? []);
   }
@@ -142,7 +142,7 @@ export function findWorstLines({ members, reports, pastReports, files }: Cluster
 }
 
 /** Returns the last complaint of a process, unless it has worked since. */
-export function findLastError(run: Run | undefined): Evidence | undefined {
+export function findLastError(run: MemberRun | undefined): Evidence | undefined {
   const complaints = signalsOf(
     run,
     'errorLine',
@@ -154,7 +154,10 @@ export function findLastError(run: Run | undefined): Evidence | undefined {
     'readTimeout',
   );
   const last = latestOf(complaints.map(signal => signal.last));
-  return run && last && isRecent(run, last) && isAfter(last, lastOf(run, 'ready', 'elected', 'compacted', 'connected'))
+  return run &&
+    last &&
+    isRecent(run, last) &&
+    isAfter(last, findLastSignal(run, 'ready', 'elected', 'compacted', 'connected'))
     ? last
     : undefined;
 }

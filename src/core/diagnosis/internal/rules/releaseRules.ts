@@ -5,8 +5,8 @@ import { isOlderRelease } from '../../../snapshot/snapshotDescription';
 import { type Evidence, factIn } from '../../evidence';
 import { isExplained, likely, type Rule } from '../../finding';
 import { findVersion } from '../../findingDetails';
-import type { Member } from '../../knownMember';
-import { endOf, lastOf, signalsOf } from '../../memberRun';
+import type { KnownMember } from '../../knownMember';
+import { findExitLine, findLastSignal, signalsOf } from '../../memberRun';
 
 /** Returns the defect with which a release is known to end like this. If the release is unknown, any one counts. */
 export function findDefect(version: string | undefined, { text }: Evidence): Advisory | undefined {
@@ -15,7 +15,10 @@ export function findDefect(version: string | undefined, { text }: Evidence): Adv
 }
 
 /** Returns the minor release that has written the data of a member, and what shows that. */
-function findDataRelease({ runs, files }: Member): { readonly release: string; readonly line: Evidence } | undefined {
+function findDataRelease({
+  runs,
+  files,
+}: KnownMember): { readonly release: string; readonly line: Evidence } | undefined {
   const directory = files.find(each => each.directory?.release)?.directory;
   if (directory?.release) {
     return { release: directory.release, line: factIn(directory.name) };
@@ -30,7 +33,7 @@ export const olderThanData: Rule = ({ members, runStates }, earlier) =>
     const run = member.runs.at(-1);
     const minor = /^\d+\.\d+/.exec(findVersion(member) ?? '')?.[0];
     const data = findDataRelease(member);
-    const hasFailed = run ? runStates.get(member) === 'down' && !lastOf(run, 'ready') : !member.answer;
+    const hasFailed = run ? runStates.get(member) === 'down' && !findLastSignal(run, 'ready') : !member.answer;
     const saysSo = signalsOf(run, 'fault').some(({ reason }) => reason !== 'unknown-error');
     if (
       !minor ||
@@ -42,6 +45,6 @@ export const olderThanData: Rule = ({ members, runStates }, earlier) =>
     ) {
       return [];
     }
-    const lines = [endOf(run), lastOf(run, 'starting'), data.line];
+    const lines = [findExitLine(run), findLastSignal(run, 'starting'), data.line];
     return likely('data-of-newer-release', [member], lines, { subject: data.release });
   });

@@ -1,13 +1,20 @@
 /** Causes that keep one member from starting, or that end it. */
 
 import { presentItems } from '../../../base/collections';
-import { type Cluster, currentRun, isAlone } from '../../diagnosedCluster';
+import { currentRun, type DiagnosedCluster, isOnlyVoter } from '../../diagnosedCluster';
 import { type Evidence, factIn, minute } from '../../evidence';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../../finding';
-import { findUnusedDatabases, findVersion, refusedFlagsOf, witnessOfRemoval } from '../../findingDetails';
-import { flagOf, idOf, type Member, ownPeerUrl } from '../../knownMember';
+import { findProofOfRemoval, findUnusedDatabases, findVersion, refusedFlagsOf } from '../../findingDetails';
+import { flagOf, idOf, type KnownMember, ownPeerUrl } from '../../knownMember';
 import type { DirectoryProblem } from '../../memberDirectory';
-import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../../memberRun';
+import {
+  findExitLine,
+  findLastSignal,
+  lastAbout,
+  listUnresolvedFaults,
+  type MemberRun,
+  type Signal,
+} from '../../memberRun';
 import { findDefect } from './releaseRules';
 
 /** What a line names, for each cause that needs it. */
@@ -26,7 +33,7 @@ const subjects: Partial<Record<CauseId, RegExp>> = {
 export const ownFault: Rule = (cluster, earlier) =>
   cluster.members.flatMap((member): readonly Finding[] => {
     const run = currentRun(member);
-    const faults = faultsOf(run);
+    const faults = listUnresolvedFaults(run);
     const fault = faults.find(({ reason }) => reason !== 'unknown-error') ?? faults[0];
     const id = fault?.reason as CauseId | 'join-failed' | undefined;
     // A member that was restored alone has lost its log on purpose.
@@ -59,7 +66,7 @@ export const ownFault: Rule = (cluster, earlier) =>
     const version = findVersion(member);
     const defect = findDefect(version, line);
     if (defect && version && id === 'unknown-error') {
-      return [likely('known-defect', [member], [line, lastOf(run, 'starting')], { defect })];
+      return [likely('known-defect', [member], [line, findLastSignal(run, 'starting')], { defect })];
     }
     const isGuess =
       (id === 'data-dir-locked' && fault.detail === '') ||
@@ -73,15 +80,17 @@ export const ownFault: Rule = (cluster, earlier) =>
   });
 
 /** Returns true if a member was removed while it ran and has stayed down, which is how a cluster is made smaller. */
-export function isRetired({ members }: Cluster, member: Member): boolean {
+export function isRetired({ members }: DiagnosedCluster, member: KnownMember): boolean {
   const run = currentRun(member);
   const hasWitness = members.some(other => other !== member && other.runs.length > 0);
   return (
-    hasWitness && lastOf(run, 'ready') !== undefined && faultsOf(run).some(({ reason }) => reason === 'member-removed')
+    hasWitness &&
+    findLastSignal(run, 'ready') !== undefined &&
+    listUnresolvedFaults(run).some(({ reason }) => reason === 'member-removed')
   );
 }
 
-function removal({ members }: Cluster, member: Member, { first }: Signal): Finding {
+function removal({ members }: DiagnosedCluster, member: KnownMember, { first }: Signal): Finding {
   // A restart replays the removal, so the earliest line has its time.
   const lines = members.flatMap(({ runs }) => runs).flatMap(run => lastAbout(run, idOf(member) ?? '', 'removed') ?? []);
   const [removed] = lines.sort((a, b) => a.time - b.time);
@@ -89,7 +98,7 @@ function removal({ members }: Cluster, member: Member, { first }: Signal): Findi
 }
 
 /** Returns the lines of other files that confirm a cause. */
-function supportOf(member: Member, id: CauseId): readonly Evidence[] {
+function supportOf(member: KnownMember, id: CauseId): readonly Evidence[] {
   const found = {
     'data-dir-permission': foreignFiles,
     'disk-full': fullDisks,
@@ -101,7 +110,7 @@ function supportOf(member: Member, id: CauseId): readonly Evidence[] {
   return id in found ? found[id as keyof typeof found](member).slice(0, 3) : [];
 }
 
-function foreignFiles({ files }: Member): readonly Evidence[] {
+function foreignFiles({ files }: KnownMember): readonly Evidence[] {
   const user = files.find(({ settings }) => settings?.user)?.settings?.user ?? 'root';
   return user === 'root'
     ? []
@@ -111,7 +120,7 @@ function foreignFiles({ files }: Member): readonly Evidence[] {
         .map(({ evidence }) => evidence);
 }
 
-function fullDisks(member: Member): readonly Evidence[] {
+function fullDisks(member: KnownMember): readonly Evidence[] {
   const directory = `${flagOf(member, 'data-dir') ?? '/var/lib/etcd'}/`;
   const disks = member.files
     .flatMap(({ output }) => output?.disks ?? [])
@@ -122,13 +131,13 @@ function fullDisks(member: Member): readonly Evidence[] {
     .map(({ evidence }) => evidence);
 }
 
-function shadowed({ files }: Member): readonly Evidence[] {
+function shadowed({ files }: KnownMember): readonly Evidence[] {
   const all = files.flatMap(({ settings }) => settings?.settings ?? []);
   const isIn = (form: string, name: string) => all.some(each => each.form === form && each.name === name);
   return all.filter(({ name }) => isIn('flag', name) && isIn('variable', name)).map(({ evidence }) => evidence);
 }
 
-function unknownFlags(member: Member): readonly Evidence[] {
+function unknownFlags(member: KnownMember): readonly Evidence[] {
   return refusedFlagsOf(member).flatMap(({ setting }) => setting?.evidence ?? []);
 }
 
@@ -158,7 +167,7 @@ const directoryCauses: Readonly<Record<DirectoryProblem, CauseId>> = {
 export const damagedDirectory: Rule = ({ members, files, runStates }, earlier) =>
   members.flatMap(member =>
     member.files.flatMap(({ name, directory }) => {
-      const witness = directory && witnessOfRemoval(files, directory);
+      const witness = directory && findProofOfRemoval(files, directory);
       const problem = directory?.problem ?? (witness && 'removed');
       const file = problem === 'removed' ? (witness?.name ?? name) : name;
       // A start that fails leaves an empty database without a log.
@@ -169,7 +178,7 @@ export const damagedDirectory: Rule = ({ members, files, runStates }, earlier) =
         (problem === 'removed' &&
           runStates.get(member) === 'serving' &&
           idOf(member) !== directory?.log?.memberId.toString(16)) ||
-        member.files.some(({ directory: other }) => other && !other.problem && !witnessOfRemoval(files, other));
+        member.files.some(({ directory: other }) => other && !other.problem && !findProofOfRemoval(files, other));
       const isElsewhere = problem === 'logMissing' && flagOf(member, 'wal-dir') !== undefined;
       // The directory alone does not show whether the member has that flag.
       const finding = problem === 'logMissing' ? likely : certain;
@@ -183,7 +192,10 @@ export const damagedDirectory: Rule = ({ members, files, runStates }, earlier) =
 const maxShortRun = 15 * minute;
 
 /** Returns the last runs of a member that have ended in the same way, if that still continues. */
-function loopOf({ runs: all, node }: Member, hasEnded: (run: Run, isLast: boolean) => boolean): readonly Run[] {
+function loopOf(
+  { runs: all, node }: KnownMember,
+  hasEnded: (run: MemberRun, isLast: boolean) => boolean,
+): readonly MemberRun[] {
   // A repair stops a member too, and what has ended with the former data is over.
   const runs = all.filter(({ to }) => to === 0 || to >= (node?.replacedAt ?? 0));
   const last = runs.at(-1);
@@ -193,7 +205,7 @@ function loopOf({ runs: all, node }: Member, hasEnded: (run: Run, isLast: boolea
   );
   const loop = ended.slice(start + 1);
   const longest = Math.max(...loop.map(({ from, to }) => to - from));
-  return last && !loop.includes(last) && (loop.length < 3 || last.to - last.from > 2 * longest || endOf(last))
+  return last && !loop.includes(last) && (loop.length < 3 || last.to - last.from > 2 * longest || findExitLine(last))
     ? []
     : loop;
 }
@@ -202,30 +214,37 @@ export const stoppedFromOutside: Rule = (cluster, earlier) =>
   cluster.members.flatMap((member): readonly Finding[] => {
     const last = member.runs.at(-1);
     // A probe ends a member that has no leader.
-    if (isExplained(earlier, member) || (isExplained(earlier) && !lastOf(last, 'ready'))) {
+    if (isExplained(earlier, member) || (isExplained(earlier) && !findLastSignal(last, 'ready'))) {
       return [];
     }
     const memory = member.files.find(({ settings }) => settings?.outOfMemory)?.settings?.outOfMemory;
     const kills = loopOf(
       member,
-      (run, isLast) => lastOf(run, 'killed') !== undefined || (!isLast && run.hasStart && !endOf(run)),
+      (run, isLast) => findLastSignal(run, 'killed') !== undefined || (!isLast && run.hasStart && !findExitLine(run)),
     );
-    const lines = presentItems([...kills.flatMap(run => lastOf(run, 'killed') ?? []).slice(-3), memory]);
+    const lines = presentItems([...kills.flatMap(run => findLastSignal(run, 'killed') ?? []).slice(-3), memory]);
     if (kills.length > 0 || (memory && cluster.runStates.get(member) !== 'serving')) {
-      const starts = kills.slice(-3).map(run => lastOf(run, 'ready', 'starting'));
+      const starts = kills.slice(-3).map(run => findLastSignal(run, 'ready', 'starting'));
       const details = memory && { subject: 'memory' };
       return [lines.length > 0 ? certain('killed', [member], lines, details) : likely('killed', [member], starts)];
     }
-    const stops = loopOf(member, run => lastOf(run, 'stopSignal') !== undefined).map(run => lastOf(run, 'stopSignal'));
+    const stops = loopOf(member, run => findLastSignal(run, 'stopSignal') !== undefined).map(run =>
+      findLastSignal(run, 'stopSignal'),
+    );
     const areOthersUp =
-      isAlone(cluster, member) === false &&
-      cluster.members.some(other => other !== member && other.runs.length > 0 && !endOf(currentRun(other)));
-    if (stops.length > (areOthersUp ? 1 : 0) || (!areOthersUp && lastOf(last, 'stopSignal'))) {
+      isOnlyVoter(cluster, member) === false &&
+      cluster.members.some(other => other !== member && other.runs.length > 0 && !findExitLine(currentRun(other)));
+    if (stops.length > (areOthersUp ? 1 : 0) || (!areOthersUp && findLastSignal(last, 'stopSignal'))) {
       return [
-        certain('stopped-by-signal', [member], stops.length > 0 ? stops.slice(-3) : [lastOf(last, 'stopSignal')], {
-          subject: stops.length > 1 ? 'again' : undefined,
-          time: lastOf(last, 'stopSignal')?.time,
-        }),
+        certain(
+          'stopped-by-signal',
+          [member],
+          stops.length > 0 ? stops.slice(-3) : [findLastSignal(last, 'stopSignal')],
+          {
+            subject: stops.length > 1 ? 'again' : undefined,
+            time: findLastSignal(last, 'stopSignal')?.time,
+          },
+        ),
       ];
     }
     return [];

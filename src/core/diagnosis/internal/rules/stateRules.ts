@@ -4,7 +4,14 @@ import { factIn } from '../../evidence';
 import { certain, isExplained, type Rule } from '../../finding';
 import { compareAuthorities } from '../../findingDetails';
 import { factOnNode } from '../../knownMember';
-import { areCompared, findDifferentData, findListing, findMemberList, isRelated, isReset } from '../../membership';
+import {
+  areHashesCompared,
+  findDifferentData,
+  findListing,
+  findMemberList,
+  isRelated,
+  isReset,
+} from '../../membership';
 import { isProvenHealthy } from './overruling';
 
 export const resetNode: Rule = cluster =>
@@ -36,7 +43,7 @@ export const differentData: Rule = cluster => {
     );
     return [certain('data-inconsistent', diverged, [...hashes, alarmed[0]])];
   }
-  const isEqual = cluster.voters !== undefined && areCompared(cluster, cluster.voters);
+  const isEqual = cluster.voters !== undefined && areHashesCompared(cluster, cluster.voters);
   return alarmed.length > 0 ? [certain(isEqual ? 'corrupt-alarm-left' : 'data-inconsistent', [], alarmed)] : [];
 };
 

@@ -8,7 +8,7 @@ import {
   type PolicyResult,
   type UnreadableReason,
   unreadableEvidence,
-  wasReadWhole,
+  wasFullyAudited,
 } from '../../auditReport';
 import {
   type EncryptionConfiguration,
@@ -267,7 +267,7 @@ function unusedKeys({ configuration, tallies, scope }: Audited): readonly AuditF
     tallies.flatMap(tally => tally.tallies().flatMap(({ candidates }) => candidates.map(candidateId))),
   );
   return (configuration?.entries ?? []).flatMap(({ resources, providers }) => {
-    const isProven = resources.every(resource => wasReadWhole(resource, scope));
+    const isProven = resources.every(resource => wasFullyAudited(resource, scope));
     return providers
       .flatMap((provider, place) => (place === 0 ? keysOf(provider).slice(1) : keysOf(provider)))
       .filter(({ id }) => !used.has(id))

@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../../base/collections';
 import type { KeyValue } from '../../../base/keyValue';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
-import { others, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../auditReport';
+import { otherEntriesName, type ProviderCount, type UnreadableReason, unreadableEvidence } from '../../auditReport';
 import { provenPlaintext } from '../../decryptAtRest';
 import { type Candidate, candidatesFor, type ResourceKeys } from '../../keyCandidates';
 import type { ReadEnvelope } from '../../parseAtRest';
@@ -48,7 +48,7 @@ export class ClassTally {
   readonly keyIds = new BoundedMap<KeyIdCount>(
     maxKeyIds,
     keyId => ({ keyId, count: 0, newestModRevision: 0n }),
-    others,
+    otherEntriesName,
   );
   /** The keys of the configuration that can have encrypted such a value. */
   readonly candidates: readonly Candidate[];

@@ -1,4 +1,4 @@
-import { hasAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
+import { hasPrefixAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
 import { readLoggedPuts } from '../../../snapshot/loggedPuts';
 
 /** Plaintext in a copy of a member's write-ahead log. etcd keeps it there until newer writes replace its files. */
@@ -31,7 +31,7 @@ export async function countLoggedPlaintext({
   const log = await readLoggedPuts(
     folder,
     (bytes, { key, value }) => {
-      const index = prefixes.findIndex(prefix => hasAt(bytes, key.start, key.end, prefix));
+      const index = prefixes.findIndex(prefix => hasPrefixAt(bytes, key.start, key.end, prefix));
       const name = names[index];
       if (name !== undefined && isReadableAtRest(bytes, value.start, value.end)) {
         counts.set(name, (counts.get(name) ?? 0) + 1);

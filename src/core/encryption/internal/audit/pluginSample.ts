@@ -1,7 +1,7 @@
 import { bytesFromText, latin1FromBytes } from '../../../base/bytes';
 import { hasCode } from '../../../base/errors';
 import type { KeyValue } from '../../../base/keyValue';
-import { hasAt } from '../../../kubernetes/atRestLabel';
+import { hasPrefixAt } from '../../../kubernetes/atRestLabel';
 import type { EncryptionConfiguration, ResourceKey } from '../../encryptionConfiguration';
 import { candidatesFor, type KmsCandidate, keysOfResource } from '../../keyCandidates';
 import type { KmsDecrypt } from '../../kmsDecrypt';
@@ -68,7 +68,9 @@ export class PluginSample {
   async open(page: readonly KeyValue[], signal?: AbortSignal): Promise<ReadonlyMap<KeyValue, OpenResult>> {
     const results = new Map<KeyValue, OpenResult>();
     for (const keyValue of page) {
-      const sampled = hasAt(keyValue.value, 0, keyValue.value.length, kmsPrefix) ? this.sampleOf(keyValue) : undefined;
+      const sampled = hasPrefixAt(keyValue.value, 0, keyValue.value.length, kmsPrefix)
+        ? this.sampleOf(keyValue)
+        : undefined;
       const result = sampled && (await this.tryOpen(sampled, signal));
       if (result) {
         results.set(keyValue, result);

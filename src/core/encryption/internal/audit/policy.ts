@@ -4,7 +4,7 @@ import {
   type PolicyRule,
   type ProviderCount,
   type ResourceAudit,
-  wasReadWhole,
+  wasFullyAudited,
 } from '../../auditReport';
 import { canonicalName } from '../../encryptionConfiguration';
 import { type EncryptionPolicy, policyRuleFor } from '../../encryptionPolicy';
@@ -59,7 +59,7 @@ function checkRule(
     total: own.reduce((sum, { total }) => sum + total, 0),
     violations: counts.reduce((sum, count) => sum + violationsIn(count, providers), 0),
     unproven: counts.reduce((sum, count) => sum + (isPermitted(count, providers) ? unprovenIn(count) : 0), 0),
-    isComplete: isKnown && wasReadWhole(resource, scope),
+    isComplete: isKnown && wasFullyAudited(resource, scope),
     isKnown,
   };
 }

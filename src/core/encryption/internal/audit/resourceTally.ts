@@ -1,7 +1,7 @@
 import { emptyBytes, startsWithBytes } from '../../../base/bytes';
 import { BoundedMap, getOrCreate } from '../../../base/collections';
 import type { KeyValue } from '../../../base/keyValue';
-import { isEncryptedAtRest, isReadableAtRest, looksStored } from '../../../kubernetes/atRestLabel';
+import { isEncryptedAtRest, isReadableAtRest, looksLikeStoredObject } from '../../../kubernetes/atRestLabel';
 import { corruptedAt, looksCutOff } from '../../../kubernetes/corruptedValue';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { textAt } from '../../../kubernetes/json';
@@ -10,7 +10,7 @@ import {
   type AtRestProvider,
   type AuditedObject,
   type NamespaceCount,
-  others,
+  otherEntriesName,
   type ResourceAudit,
   type SecretTypeCount,
   type UnreadableReason,
@@ -79,12 +79,12 @@ export class ResourceTally {
       unreadable: 0,
       unreadablePlaintext: 0,
     }),
-    others,
+    otherEntriesName,
   );
   private readonly secretTypes = new BoundedMap<Counts<SecretTypeCount>>(
     maxSecretTypes,
     type => ({ type, total: 0, plaintext: 0 }),
-    others,
+    otherEntriesName,
   );
 
   /** @param resource absent for keys that belong to no API server. A configuration does not apply to them. */
@@ -175,7 +175,11 @@ export class ResourceTally {
     );
     const isForeign = envelope !== undefined && made.candidates.length === 0;
     if (isForeign && this.foreignClasses === maxForeignClasses) {
-      return getOrCreate(this.classes, others, () => new ClassTally({ provider: others }, example, this.keys));
+      return getOrCreate(
+        this.classes,
+        otherEntriesName,
+        () => new ClassTally({ provider: otherEntriesName }, example, this.keys),
+      );
     }
     this.foreignClasses += isForeign ? 1 : 0;
     this.classes.set(name, made);
@@ -191,7 +195,7 @@ export class ResourceTally {
     const isSound =
       !isResourceName(this.name) ||
       isEncryptedAtRest(value) ||
-      (looksStored(value) && !looksCutOff(value)) ||
+      (looksLikeStoredObject(value) && !looksCutOff(value)) ||
       corruptedAt(decodeValue(emptyBytes, value)) === undefined;
     return isSound ? 'plaintext' : 'corrupted';
   }

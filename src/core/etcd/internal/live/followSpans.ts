@@ -4,7 +4,7 @@ import { sumOf } from '../../../base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../base/errors';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import type { Span } from '../../../keyspace/spans';
-import { endsConnection, type Watchable, type WatchEvent } from '../../watchKeys';
+import { isFatalToConnection, type Watchable, type WatchEvent } from '../../watchKeys';
 
 export interface FollowedSpans {
   readonly reader: KeyspaceReader;
@@ -91,7 +91,7 @@ function explainEnd(error: unknown): WatchEnd {
   if (hasCode(error, 'message.tooLarge', 'revision.tooFarBack')) {
     return { kind: 'flood' };
   }
-  if (!isEtcdscopeError(error) || endsConnection(error)) {
+  if (!isEtcdscopeError(error) || isFatalToConnection(error)) {
     return { kind: 'lost', error };
   }
   return { kind: 'refused' };

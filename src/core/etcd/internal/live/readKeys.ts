@@ -2,8 +2,8 @@ import { batchesOf, runsOf, sumOf } from '../../../base/collections';
 import { hasCode } from '../../../base/errors';
 import { nextKey } from '../../../base/keyRange';
 import type { CallOptions, KeyValue, RangeRequest, RangeResult } from '../../../base/keyValue';
-import { type KeyspaceReader, keysTogether } from '../../../keyspace/keyspaceReader';
-import { keysOfProbe, PageSize } from '../../../keyspace/pageSize';
+import { type KeyspaceReader, multiRangeLimits } from '../../../keyspace/keyspaceReader';
+import { PageSize, probePageSize } from '../../../keyspace/pageSize';
 import type { ValueBudget } from '../../watchKeys';
 
 /** Keys that exist at a revision. */
@@ -22,7 +22,7 @@ interface Read extends RangeRequest {
   readonly limit: number;
 }
 
-const limits = { ...keysTogether, sizeOf: ({ key, rangeEnd }: Read) => key.length + (rangeEnd?.length ?? 0) };
+const limits = { ...multiRangeLimits, sizeOf: ({ key, rangeEnd }: Read) => key.length + (rangeEnd?.length ?? 0) };
 
 /**
  * Yields listed keys with their values, in pages of about 2 MiB. A key whose value is not wanted has `isValueMissing`.
@@ -34,7 +34,7 @@ export async function* readKeys(
   { wantsValue, signal }: ReadKeysOptions,
 ): AsyncGenerator<readonly KeyValue[], void, undefined> {
   const keys = runs.flatMap(run => run.map(key => ({ key, run })));
-  const size = new PageSize(undefined, keysOfProbe);
+  const size = new PageSize(undefined, probePageSize);
   let bytesRead = 0;
   for (let from = 0; from < keys.length; ) {
     const isSkipped = (key: Uint8Array) => wantsValue?.(key, bytesRead) === false;

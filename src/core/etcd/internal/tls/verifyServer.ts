@@ -41,7 +41,9 @@ type Chain = readonly [Certificate, ...Certificate[]];
 const maxSignatureChecks = 100;
 /** Go has no such limit, only one for the size of the message. Further certificates are not used. */
 export const maxSentCertificates = 20;
-/** Go's limits (src/crypto/tls/handshake_client.go and src/crypto/rsa). Larger numbers make a signature slow to check. */
+/**
+ * Go's limits (src/crypto/tls/handshake_client.go and src/crypto/rsa). Larger numbers make a signature slow to check.
+ */
 const minRsaBits = 1024;
 const maxRsaBits = 8192;
 const maxRsaExponent = 2n ** 31n - 1n;
@@ -56,7 +58,10 @@ const knownCurves: readonly unknown[] = ['secp224r1', 'prime256v1', 'secp384r1',
  * given), `tls.invalidCertificate` (`reason`: a {@link CertificateFlaw}), `tls.wrongHost`, `tls.expired` or
  * `tls.notYetValid`. The last two mean that everything else is in order.
  */
-export function findDistrust(sent: readonly X509Certificate[], expected: ExpectedServer): EtcdscopeError | undefined {
+export function verifyServerCertificate(
+  sent: readonly X509Certificate[],
+  expected: ExpectedServer,
+): EtcdscopeError | undefined {
   const { endpoint } = expected;
   const certificates = sent.slice(0, maxSentCertificates).map(readIfWellFormed);
   const [server, ...intermediates] = certificates.filter(certificate => certificate !== undefined);

@@ -6,7 +6,7 @@
 
 import { emptyBytes } from '../../../base/bytes';
 import type { KeyValue } from '../../../base/keyValue';
-import { keepPart, keptBytes, keptView, maxBytesInPiece } from '../../../base/memory';
+import { copyOutOfMessage, keepPart, keptView, maxBytesInPiece } from '../../../base/memory';
 import type { WatchEvent, WatchOptions } from '../../watchKeys';
 import { decodeHeader, emptyHeader, type ResponseHeader } from '../header';
 import {
@@ -284,8 +284,8 @@ function readKeyValue(reader: BinaryReader, message: Uint8Array): KeyValue {
     key = keptView(keyStart + shift, keyEnd + shift);
     value = valueEnd === valueStart ? emptyBytes : keptView(valueStart + shift, valueEnd + shift);
   } else {
-    key = keptBytes(message, keyStart, keyEnd);
-    value = keptBytes(message, valueStart, valueEnd);
+    key = copyOutOfMessage(message, keyStart, keyEnd);
+    value = copyOutOfMessage(message, valueStart, valueEnd);
   }
   return { key, value, createRevision, modRevision, version, lease };
 }

@@ -1,7 +1,7 @@
 import { setImmediate as othersRun } from 'node:timers/promises';
 import { onAbort } from '../../../base/abortSignals';
 import { EtcdscopeError, hasCode } from '../../../base/errors';
-import { later } from '../../../base/keyValue';
+import { laterRevision } from '../../../base/keyValue';
 import type { WatchOptions, WatchUpdate } from '../../watchKeys';
 import type { Cluster } from '../cluster';
 import type { ResponseHeader } from '../header';
@@ -207,13 +207,13 @@ export class WatchSession {
       }
       return {
         type: 'live',
-        revision: later(revision, this.position.completeRevision ?? 0n),
+        revision: laterRevision(revision, this.position.completeRevision ?? 0n),
         endpoint: stream.endpoint,
       };
     }
     this.isBehind = false;
     if (this.options.isProgressEarly) {
-      return { type: 'progress', revision: later(revision, this.position.completeRevision ?? 0n) };
+      return { type: 'progress', revision: laterRevision(revision, this.position.completeRevision ?? 0n) };
     }
     // The progress notifications that a server sends on its own have always been reliable.
     if (isProgressReliable || answer.watchId !== watchIdOfAll) {

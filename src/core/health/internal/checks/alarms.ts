@@ -1,9 +1,9 @@
 /** Checks for the alarms that etcd itself raises. */
 
 import type { CheckResult, CheckStatus, Evaluation } from '../../checkResult';
-import { hashKv, nameOutvoted } from '../../hashCheck';
+import { hashCheck, nameOutvoted } from '../../hashCheck';
 import type { AlarmFacts, AlarmType, HealthFacts, MemberFacts } from '../../healthFacts';
-import { enoughSpace, spaceOf } from '../../memberSpace';
+import { enoughSpace, memberSpaceOf } from '../../memberSpace';
 import type { SpaceCauses } from '../../spaceUses';
 import { findingOf, hex, type MemberAnswer, reported, withLargest } from './checkTools';
 import { defineCheck } from './defineCheck';
@@ -36,7 +36,7 @@ export const alarmNoSpace = defineCheck({
 
 /** Returns true if a member reports that its database is below its quota, for example because that was raised. */
 function hasSpace(member: MemberFacts): boolean {
-  const { size, quota, quotaSource } = spaceOf(member);
+  const { size, quota, quotaSource } = memberSpaceOf(member);
   return size !== undefined && quota !== undefined && quotaSource !== 'assumed' && size < quota * enoughSpace;
 }
 
@@ -58,7 +58,7 @@ export const alarmCorrupt = defineCheck({
   isLasting: true,
   evaluate: (facts, thresholds): Evaluation<AlarmCorruptMeasures> => {
     const found = alarm(facts, 'CORRUPT', 'critical');
-    const { status, measured } = hashKv.evaluate(facts, thresholds) ?? {};
+    const { status, measured } = hashCheck.evaluate(facts, thresholds) ?? {};
     const isEqual = status === 'ok' && measured?.compared === facts.members.length;
     if (!found.measured?.raised) {
       return found;

@@ -1,7 +1,7 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
 
 import type { CheckStatus, Evaluation, MemberFinding } from '../../checkResult';
-import { failedMemberStatus, gravestStatus, memberCountStatus, quorumStatus } from '../../gradeStatus';
+import { failedMemberStatus, memberCountStatus, quorumStatus, worstOfStatuses } from '../../gradeStatus';
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts, QuorumFacts } from '../../healthFacts';
 import {
   findCutOff,
@@ -66,7 +66,7 @@ export const endpointHealth = defineCheck({
     const [only, ...others] = facts.lastMemberList ?? [];
     const statuses = findings.map(({ status }) => status);
     return {
-      status: findings.length === 0 ? 'critical' : gravestStatus(statuses),
+      status: findings.length === 0 ? 'critical' : worstOfStatuses(statuses),
       measured: {
         healthy: statuses.filter(status => status === 'ok').length,
         members: findings.length,

@@ -1,6 +1,6 @@
-import { hashKv } from '../../hashCheck';
-import { largeObjects } from '../../largeObjectsCheck';
-import { restoredRevision } from '../../restoredRevisionCheck';
+import { hashCheck } from '../../hashCheck';
+import { largeObjectsCheck } from '../../largeObjectsCheck';
+import { restoredRevisionCheck } from '../../restoredRevisionCheck';
 import { alarmCorrupt, alarmNoSpace, alarmOther } from './alarms';
 import {
   advertisedAddresses,
@@ -59,7 +59,7 @@ import { versionKnownBad, versionSupported, versionsEqual } from './versions';
  */
 export const checkList = [
   { check: alarmCorrupt, position: 38 },
-  { check: hashKv, position: 39 },
+  { check: hashCheck, position: 39 },
   { check: noVoter, position: 2 },
   { check: quorum, position: 1 },
   { check: alarmNoSpace, position: 29 },
@@ -81,7 +81,7 @@ export const checkList = [
   { check: appliedLag, position: 19 },
   { check: walFsync, position: 27 },
   { check: leaderChanges, position: 16 },
-  { check: restoredRevision, position: 50 },
+  { check: restoredRevisionCheck, position: 50 },
   { check: peerUrls, position: 8 },
   { check: apiServices, position: 51 },
   { check: webhooks, position: 52 },
@@ -118,7 +118,7 @@ export const checkList = [
   { check: advertisedAddresses, position: 7 },
   { check: eventsShare, position: 58 },
   { check: largestResource, position: 60 },
-  { check: largeObjects, position: 59 },
+  { check: largeObjectsCheck, position: 59 },
 ] as const;
 
 export type AnyCheck = (typeof checkList)[number]['check'];

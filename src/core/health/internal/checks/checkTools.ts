@@ -5,15 +5,15 @@
 
 import type { MemberStatus } from '../../../etcd/memberStatus';
 import type { Allowance, CheckStatus, Evaluation, Limit, MemberFinding, ReportedProblem } from '../../checkResult';
-import { grade, graver } from '../../gradeStatus';
+import { grade, worseStatus } from '../../gradeStatus';
 import type { Fact, HealthFacts, MemberFacts, Problem } from '../../healthFacts';
-import { smallestQuota, spaceOf } from '../../memberSpace';
+import { memberSpaceOf, smallestQuota } from '../../memberSpace';
 import { type SpaceCauses, spaceUses } from '../../spaceUses';
 
 /** Returns the worst of the known statuses; `unknown` only if none is known. */
 export function worstStatus(statuses: readonly CheckStatus[]): CheckStatus {
   const known = statuses.filter(status => status !== 'unknown');
-  return known.reduce<CheckStatus>(graver, known.length === 0 ? 'unknown' : 'ok');
+  return known.reduce<CheckStatus>(worseStatus, known.length === 0 ? 'unknown' : 'ok');
 }
 
 /** Grades a value that all members should have in common. */
@@ -125,7 +125,7 @@ export function withLargest<Measures>(
   const largest = spaceUses(facts).slice(0, maxSpaceUses);
   const found = smallestQuota(
     facts.members
-      .map(member => ({ ...spaceOf(member), name: member.name }))
+      .map(member => ({ ...memberSpaceOf(member), name: member.name }))
       .filter(({ quotaSource }) => quotaSource !== 'assumed'),
   );
   const smallQuota = found && { name: found.member.name, quota: found.quota, largest: found.largest };

@@ -1,9 +1,9 @@
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
 
 import type { Evaluation } from '../../checkResult';
-import { type HealthFacts, known, type MemberFacts, mapFact } from '../../healthFacts';
+import { type HealthFacts, knownFact, type MemberFacts, mapFact } from '../../healthFacts';
 import { findCutOff } from '../../judgeMembers';
-import { highestOf } from '../../quorum';
+import { highestInStatuses } from '../../quorum';
 import {
   findingOfStatus,
   firstProblem,
@@ -117,9 +117,9 @@ export const raftIndexLag = defineCheck({
   threatensService: false,
   isLasting: true,
   evaluate: ({ members }, thresholds): Evaluation<WorstMeasure> => {
-    const furthest = highestOf(members, ({ raftIndex }) => raftIndex);
+    const furthest = highestInStatuses(members, ({ raftIndex }) => raftIndex);
     return worstOfMembers(thresholds.raftIndexLag, startedOf(members), ({ status }) =>
-      mapFact(status, ({ raftIndex }) => known({ value: Number(furthest - raftIndex) })),
+      mapFact(status, ({ raftIndex }) => knownFact({ value: Number(furthest - raftIndex) })),
     );
   },
 });
@@ -136,7 +136,7 @@ export const appliedLag = defineCheck({
   evaluate: ({ members }, thresholds): Evaluation<WorstMeasure> =>
     worstOfMembers(thresholds.appliedLag, startedOf(members), ({ status }) =>
       mapFact(status, ({ raftIndex, raftAppliedIndex }) =>
-        known({ value: Math.max(0, Number(raftIndex - raftAppliedIndex)) }),
+        knownFact({ value: Math.max(0, Number(raftIndex - raftAppliedIndex)) }),
       ),
     ),
 });
@@ -200,7 +200,7 @@ export const proposalsPending = defineCheck({
         const pending = last.proposalsPending;
         return pending === undefined
           ? missingMetric('etcd_server_proposals_pending')
-          : known({ value: Math.min(pending, first.proposalsPending ?? pending) });
+          : knownFact({ value: Math.min(pending, first.proposalsPending ?? pending) });
       }),
     ),
 });

@@ -1,6 +1,6 @@
 import type { CheckResult, Evaluation } from '../../checkResult';
-import { type ClusterFacts, type Fact, known, type MemberFacts, mapFact, notAsked } from '../../healthFacts';
-import { countOf, difference, type Histogram, quantile } from '../../histogram';
+import { type ClusterFacts, type Fact, knownFact, type MemberFacts, mapFact, notAskedFact } from '../../healthFacts';
+import { countObservations, type Histogram, quantile, subtractHistograms } from '../../histogram';
 import type { MemberMetrics } from '../../memberMetrics';
 import { isLeaderSlow } from '../../slowLeader';
 import { findingOf, hex, type MemberNumber, missingMetric, type WorstMeasure, worstOfMembers } from './checkTools';
@@ -25,7 +25,7 @@ export function perHour(
     }
     const whole = hourly(count, last.readAt - last.startedAt);
     const recent = hourly(count - (counterOf(first) ?? count), last.readAt - first.readAt);
-    return known(recent > whole ? { value: recent, basis: 'recent' } : { value: whole, basis: 'sinceStart' });
+    return knownFact(recent > whole ? { value: recent, basis: 'recent' } : { value: whole, basis: 'sinceStart' });
   });
 }
 
@@ -38,7 +38,7 @@ export function readingsOf({
   metrics,
   earlierMetrics,
 }: MemberFacts): Fact<{ readonly first: MemberMetrics; readonly last: MemberMetrics }> {
-  return mapFact(metrics, reading => known({ first: earlierMetrics ?? reading, last: reading }));
+  return mapFact(metrics, reading => knownFact({ first: earlierMetrics ?? reading, last: reading }));
 }
 
 /** The minimum number of observations for a 99th percentile. */
@@ -52,16 +52,16 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
   if (!whole) {
     return missingMetric(metric);
   }
-  const recent = first && difference(whole, first);
-  const isEnough = recent !== undefined && countOf(recent) >= minObservations;
-  const observations = countOf(isEnough ? recent : whole);
+  const recent = first && subtractHistograms(whole, first);
+  const isEnough = recent !== undefined && countObservations(recent) >= minObservations;
+  const observations = countObservations(isEnough ? recent : whole);
   // Among fewer than 100, the percentile would be the slowest observation, and a single stall does not show a slow
   // disk.
   const seconds = quantile(isEnough ? recent : whole, observations < 100 ? 1 - 1.5 / observations : 0.99);
   if (seconds === undefined || observations < minObservations) {
-    return notAsked('fewObservations', { metric, observations, needed: minObservations });
+    return notAskedFact('fewObservations', { metric, observations, needed: minObservations });
   }
-  return known({ value: seconds * 1000, basis: isEnough ? 'recent' : 'sinceStart' });
+  return knownFact({ value: seconds * 1000, basis: isEnough ? 'recent' : 'sinceStart' });
 }
 
 interface ReadLatencyMeasures {
@@ -86,7 +86,7 @@ export const readLatency = defineCheck({
   evaluate: ({ members, leader, isLight }, thresholds): Evaluation<ReadLatencyMeasures> => {
     const limit = thresholds.readLatency;
     const check = worstOfMembers(limit, members, ({ linearizableRead, isLearner }) =>
-      isLearner ? undefined : mapFact(linearizableRead, value => known({ value })),
+      isLearner ? undefined : mapFact(linearizableRead, value => knownFact({ value })),
     );
     const latencies = (isLeader: boolean) =>
       members
@@ -131,7 +131,7 @@ function slowestPeer(first: MemberMetrics, last: MemberMetrics): Fact<MemberNumb
     return p99(metric, before?.histogram, histogram);
   });
   const [worst] = facts.flatMap(({ value }) => value ?? []).sort((a, b) => b.value - a.value);
-  return worst ? known(worst) : (facts[0] ?? missingMetric(metric));
+  return worst ? knownFact(worst) : (facts[0] ?? missingMetric(metric));
 }
 
 /** The p99 latency of all unary calls. Only an etcd with `--metrics=extensive` reports them. */

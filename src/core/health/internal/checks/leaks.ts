@@ -2,7 +2,7 @@
 
 import type { Evaluation } from '../../checkResult';
 import { isProblem } from '../../gradeStatus';
-import { known } from '../../healthFacts';
+import { knownFact } from '../../healthFacts';
 import { type WorstMeasure, worstOfMembers } from './checkTools';
 import { defineCheck } from './defineCheck';
 
@@ -45,7 +45,7 @@ export const openFiles = defineCheck({
   isLasting: false,
   evaluate: ({ members }): Evaluation<WorstMeasure> => {
     const check = worstOfMembers(openFilesLimit, members, ({ metrics: { value } }) =>
-      value?.openFiles && value.maxOpenFiles ? known({ value: value.openFiles / value.maxOpenFiles }) : undefined,
+      value?.openFiles && value.maxOpenFiles ? knownFact({ value: value.openFiles / value.maxOpenFiles }) : undefined,
     );
     return isProblem(check?.status) ? check : undefined;
   },

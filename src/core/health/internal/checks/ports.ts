@@ -1,7 +1,7 @@
 /** Checks of what the peers of a member and other clients depend on. They are omitted if nothing answers from here. */
 
 import type { CheckStatus, Evaluation } from '../../checkResult';
-import { grade, gravestStatus } from '../../gradeStatus';
+import { grade, worstOfStatuses } from '../../gradeStatus';
 import type { GatewayState } from '../../healthFacts';
 import { findingOf } from './checkTools';
 import { defineCheck } from './defineCheck';
@@ -29,7 +29,7 @@ export const peerCertificates = defineCheck({
         return [];
       }
       const value = (certificate.validTo - takenAt) / day;
-      const status = gravestStatus([grade(value, threshold), certificate.hasHost ? 'ok' : 'warning']);
+      const status = worstOfStatuses([grade(value, threshold), certificate.hasHost ? 'ok' : 'warning']);
       const details = [member.peerUrls[0] ?? '', ...certificate.names.slice(0, 5)];
       return [findingOf(member, { status, value, ...(!certificate.hasHost && { details }) })];
     });
@@ -37,7 +37,7 @@ export const peerCertificates = defineCheck({
       worst: Math.min(...findings.map(({ value = 0 }) => value)),
       wrongHosts: findings.filter(({ details }) => details).length,
     };
-    const status = gravestStatus(findings.map(finding => finding.status));
+    const status = worstOfStatuses(findings.map(finding => finding.status));
     return findings.length > 0 ? { status, measured, threshold, members: findings } : undefined;
   },
 });

@@ -4,7 +4,7 @@ import { isLoopbackUrl, isUnencrypted } from '../../../base/localAddresses';
 import { parseRoute } from '../../../base/routeName';
 import type { Evaluation } from '../../checkResult';
 import { grade } from '../../gradeStatus';
-import { type ClockOffset, known, type MemberFacts, notAsked } from '../../healthFacts';
+import { type ClockOffset, knownFact, type MemberFacts, notAskedFact } from '../../healthFacts';
 import { findingOf, reported, type WorstMeasure, worstOfMembers } from './checkTools';
 import { defineCheck } from './defineCheck';
 
@@ -26,7 +26,7 @@ export const certificateExpiry = defineCheck({
       const expired = status.problem?.code === 'tls.expired' ? status.problem : certificate?.problem;
       const validTo = certificate?.value?.validTo ?? Date.parse(String(expired?.facts.validTo ?? ''));
       if (Number.isFinite(validTo)) {
-        return known({ value: (validTo - takenAt) / day });
+        return knownFact({ value: (validTo - takenAt) / day });
       }
       return certificate?.problem && { problem: certificate.problem };
     }),
@@ -83,7 +83,7 @@ export const clockSkew = defineCheck({
     if (clocks.length < 2) {
       const problem =
         members.find(({ endpoint, clock }) => endpoint && clock.problem)?.clock.problem ??
-        notAsked('nothingToCompare').problem;
+        notAskedFact('nothingToCompare').problem;
       return { status: 'unknown', threshold, problem: reported(problem) };
     }
     const { least, max } = skewOf(clocks);

@@ -2,8 +2,8 @@
 
 import type { CheckStatus, Evaluation, Limit } from '../../checkResult';
 import { grade } from '../../gradeStatus';
-import { type ClusterFacts, type CompactionFacts, type HealthFacts, known, mapFact } from '../../healthFacts';
-import { spaceOf } from '../../memberSpace';
+import { type ClusterFacts, type CompactionFacts, type HealthFacts, knownFact, mapFact } from '../../healthFacts';
+import { memberSpaceOf } from '../../memberSpace';
 import type { SpaceCauses } from '../../spaceUses';
 import {
   allowanceOf,
@@ -34,10 +34,10 @@ export const quotaUse = defineCheck({
 export function quotaUseOf({ members }: ClusterFacts, limit: Limit): Evaluation<WorstMeasure> {
   return worstOfMembers(limit, members, member =>
     mapFact(member.status, ({ databaseSize }) => {
-      const { quota, quotaSource } = spaceOf(member);
+      const { quota, quotaSource } = memberSpaceOf(member);
       return quota === undefined || quotaSource === 'assumed'
         ? mapFact<unknown, MemberNumber>(member.metrics, () => missingMetric('etcd_server_quota_backend_bytes'))
-        : known({ value: Number(databaseSize) / quota });
+        : knownFact({ value: Number(databaseSize) / quota });
     }),
   );
 }
@@ -53,7 +53,7 @@ export const databaseSize = defineCheck({
   isLasting: true,
   evaluate: ({ members }, thresholds): Evaluation<WorstMeasure> =>
     worstOfMembers(thresholds.databaseSize, members, ({ status }) =>
-      mapFact(status, ({ databaseSize: size }) => known({ value: Number(size) })),
+      mapFact(status, ({ databaseSize: size }) => knownFact({ value: Number(size) })),
     ),
 });
 
@@ -71,7 +71,7 @@ export const reclaimableSpace = defineCheck({
     // A learner refuses to be defragmented.
     const members = facts.members.filter(({ isLearner }) => !isLearner);
     const check = worstOfMembers(thresholds.reclaimableSpace, members, ({ status }) =>
-      mapFact(status, ({ databaseSize: size, databaseSizeInUse: inUse }) => known(share(size - inUse, size))),
+      mapFact(status, ({ databaseSize: size, databaseSizeInUse: inUse }) => knownFact(share(size - inUse, size))),
     );
     if (!check) {
       return undefined;

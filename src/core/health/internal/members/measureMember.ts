@@ -10,9 +10,9 @@ import { fetchMetrics } from '../../fetchMetrics';
 import {
   type ClockOffset,
   type Fact,
-  known,
+  knownFact,
   type MemberFacts,
-  notAsked,
+  notAskedFact,
   type Problem,
   settleAsFact,
 } from '../../healthFacts';
@@ -57,7 +57,7 @@ const healthKey = bytesFromText('health');
  */
 export async function measureMember(options: MeasureOptions): Promise<Measures> {
   if (options.isBrief) {
-    const problem = notAsked('notWanted');
+    const problem = notAskedFact('notWanted');
     const reads = await timeReads(options);
     options.onRead();
     return { ...reads, metrics: problem, clock: problem };
@@ -77,13 +77,14 @@ type Reads = Pick<MemberFacts, 'linkRoundTrip' | 'isLinkLowerBound' | 'lineariza
 async function timeReads(options: MeasureOptions): Promise<Reads> {
   const { access, endpoint, isBrief, isLinearizableEnough } = options;
   const isPolled = isBrief || isLinearizableEnough;
-  const serializable = isPolled ? notAsked('notWanted') : await withProbe(options, timeRead(options, true));
+  const serializable = isPolled ? notAskedFact('notWanted') : await withProbe(options, timeRead(options, true));
   const first = isPolled ? await linearizable(options) : await withProbe(options, linearizable(options));
   const isSlow = first.value !== undefined && first.value - access.roundTrips.to(endpoint) > slowMilliseconds;
-  const typical = isSlow && !isBrief ? known(await repeatRead(options, first.value)) : first;
+  const typical = isSlow && !isBrief ? knownFact(await repeatRead(options, first.value)) : first;
   const linkRoundTrip = access.roundTrips.to(endpoint);
   const isLinkLowerBound = access.roundTrips.isLowerBound(endpoint);
-  const withoutLink = (read: Fact<number>) => (read.problem ? read : known(Math.max(0, read.value - linkRoundTrip)));
+  const withoutLink = (read: Fact<number>) =>
+    read.problem ? read : knownFact(Math.max(0, read.value - linkRoundTrip));
   return {
     linkRoundTrip,
     isLinkLowerBound,
@@ -111,7 +112,7 @@ async function repeatRead(options: MeasureOptions, first: number): Promise<numbe
 
 /** Returns the placeholders for an unreachable member, to which no requests were sent. */
 export function unmeasured(isSecure: boolean): Measures {
-  const problem = notAsked('memberUnreachable');
+  const problem = notAskedFact('memberUnreachable');
   return {
     linearizableRead: problem,
     serializableRead: problem,
@@ -143,7 +144,7 @@ async function timeRead(
       return settleAsFact(Promise.reject(error));
     }
   }
-  return known(waitedSince(started));
+  return knownFact(waitedSince(started));
 }
 
 type FromHttp = Pick<MemberFacts, 'metrics' | 'metricsUrl' | 'certificate' | 'clock'>;
@@ -156,7 +157,7 @@ async function readMetrics(options: MeasureOptions): Promise<FromHttp> {
     endpoint.startsWith('https:') &&
     (ofClientPort ? shown(ofClientPort.certificate, endpoint) : await byHandshake(options));
   return {
-    metrics: answer.value ? known(readMemberMetrics(answer.value.body, answer.value.answeredAt)) : answer,
+    metrics: answer.value ? knownFact(readMemberMetrics(answer.value.body, answer.value.answeredAt)) : answer,
     ...(url !== undefined && { metricsUrl: url }),
     clock: dated ? clockOf(dated, endpoint) : { problem: answer.problem as Problem },
     ...(certificate && { certificate }),
@@ -165,7 +166,7 @@ async function readMetrics(options: MeasureOptions): Promise<FromHttp> {
 
 function clockOf(answer: HttpAnswer, endpoint: string): Fact<ClockOffset> {
   const offset = clockOffset([answer]);
-  return offset ? known(offset) : { problem: { code: 'call.unsupported', facts: { endpoint, reason: 'noDate' } } };
+  return offset ? knownFact(offset) : { problem: { code: 'call.unsupported', facts: { endpoint, reason: 'noDate' } } };
 }
 
 async function byHandshake({ access, endpoint, deadline, signal }: MeasureOptions): Promise<Fact<CertificateDetails>> {
@@ -175,7 +176,7 @@ async function byHandshake({ access, endpoint, deadline, signal }: MeasureOption
 
 function shown(certificate: CertificateDetails | undefined, endpoint: string): Fact<CertificateDetails> {
   return certificate
-    ? known(certificate)
+    ? knownFact(certificate)
     : { problem: { code: 'call.unsupported', facts: { endpoint, reason: 'noCertificate' } } };
 }
 

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../../base/collections';
-import { firstThat } from '../../../base/concurrency';
+import { firstMatchingAnswer } from '../../../base/concurrency';
 import type { MemberCallOptions } from '../../../base/timers';
 import { sleep } from '../../../base/timers';
 import { type Intermediary, isListOfProxies } from '../../../etcd/intermediary';
@@ -8,7 +8,7 @@ import type { MemberReader } from '../../../etcd/memberAccess';
 import type { ClusterMember, MemberStatus, Members } from '../../../etcd/memberStatus';
 import type { Deadline } from '../../deadline';
 import { metricsOwnerAt } from '../../fetchMetrics';
-import { type EndpointFacts, type Fact, notAsked, type Problem, settleAsFact } from '../../healthFacts';
+import { type EndpointFacts, type Fact, notAskedFact, type Problem, settleAsFact } from '../../healthFacts';
 
 /**
  * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and
@@ -28,7 +28,7 @@ export async function firstMemberList(
   askedFirst: number,
 ): Promise<Fact<readonly ClusterMember[]>> {
   const first = (some: readonly string[]) =>
-    firstThat(
+    firstMatchingAnswer(
       some.map(url => answers.members(url)),
       ({ value }) => (value?.members.length ?? 0) > 0,
     );
@@ -57,14 +57,14 @@ export function unlisted(answers: readonly EndpointAnswer[]): readonly EndpointA
 /** Returns the reason why a member did not answer at any of its addresses. */
 export function whyUnreached(isStarted: boolean, endpoints: readonly EndpointFacts[]): Problem {
   if (!isStarted) {
-    return notAsked('notStarted').problem;
+    return notAskedFact('notStarted').problem;
   }
   const problems = endpoints.map(({ answeredBy }) => answeredBy?.problem);
   if (problems.some(Boolean)) {
     return mostSpecificProblem(problems);
   }
   // An address that has answered leads to a different member.
-  return notAsked(endpoints.some(({ answeredBy }) => answeredBy) ? 'sharedEndpoint' : 'noAddress').problem;
+  return notAskedFact(endpoints.some(({ answeredBy }) => answeredBy) ? 'sharedEndpoint' : 'noAddress').problem;
 }
 
 /** Returns the first problem that is more specific than a missing response, or else the first one. */
@@ -76,7 +76,7 @@ function mostSpecificProblem(problems: readonly (Problem | undefined)[]): Proble
     known.find(({ code }) => !silent.includes(code)) ??
     known.find(({ code }) => code !== 'notAsked') ??
     known[0] ??
-    notAsked('noAddress').problem
+    notAskedFact('noAddress').problem
   );
 }
 
@@ -131,7 +131,7 @@ export class EndpointAnswers {
   members(url: string): Promise<Fact<Members>> {
     return getOrCreate(this.lists, url, () => {
       const members = settleAsFact(this.access.members(url, this.options)).then(list =>
-        list.value && isListOfProxies(list.value) ? notAsked('grpcProxy') : list,
+        list.value && isListOfProxies(list.value) ? notAskedFact('grpcProxy') : list,
       );
       members.catch(() => undefined);
       return members;

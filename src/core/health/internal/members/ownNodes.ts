@@ -4,7 +4,7 @@
 
 import { parseRoute } from '../../../base/routeName';
 import type { EndpointFacts, MemberFacts } from '../../healthFacts';
-import { needsOwnHost } from '../../quorum';
+import { needsSshToItsNode } from '../../quorum';
 
 /**
  * Assigns the routes of silent hosts to the members that did not answer, so that a node that is down is one unreachable
@@ -22,12 +22,12 @@ export function withSilentHosts(
   const hasHostForEach = new Set(silent.map(findHost)).size >= missing.length;
   return members.map(member => {
     const named = silent.filter(route => isNodeOf(member, findHost(route) ?? ''));
-    const routes = named.length === 0 && hasHostForEach && needsOwnHost(member) ? silent : named;
+    const routes = named.length === 0 && hasHostForEach && needsSshToItsNode(member) ? silent : named;
     const problem = routes[0]?.answeredBy?.problem;
     if (!problem || !missing.includes(member)) {
       return member;
     }
-    return needsOwnHost(member)
+    return needsSshToItsNode(member)
       ? { ...member, endpoints: routes, status: { problem } }
       : { ...member, endpoints: [...member.endpoints, ...routes] };
   });

@@ -1,6 +1,6 @@
 import type { HttpAnswer } from '../../../etcd/memberStatus';
 import type { DeadlineOptions } from '../../deadline';
-import { type Fact, known, type MemberFacts, notAsked, type ProbeFacts, settleAsFact } from '../../healthFacts';
+import { type Fact, knownFact, type MemberFacts, notAskedFact, type ProbeFacts, settleAsFact } from '../../healthFacts';
 import { clockOffset, narrowedOffset } from './measureMember';
 
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */
@@ -32,7 +32,7 @@ async function probeMember(
   // The response to a probe does not name the member that has sent it.
   const get = async (path: string) =>
     isEndpointShared && metricsUrl === undefined
-      ? notAsked('sharedEndpoint')
+      ? notAskedFact('sharedEndpoint')
       : settleAsFact(
           access.httpGet(metricsUrl ?? endpoint, path, { timeoutMilliseconds: deadline.left, signal, maxBytes }),
         );
@@ -78,7 +78,7 @@ async function withoutCertificate(
   // If the connection has no client certificate, the fact that it works is the proof.
   return access.hasClientCertificate
     ? settleAsFact(access.acceptsNoCertificate(endpoint, { timeoutMilliseconds: deadline.left, signal }))
-    : known(true);
+    : knownFact(true);
 }
 
 function probeOf(
@@ -93,7 +93,7 @@ function probeOf(
   if (value.status !== 200 && value.status !== 503) {
     return { problem: { code: 'call.unsupported', facts: { endpoint, status: value.status } } };
   }
-  return known(read(value));
+  return knownFact(read(value));
 }
 
 const maxParts = 50;
@@ -156,6 +156,10 @@ export class MemberProbing {
     const { clocks, ...facts } = probes;
     // Each response contains a time in seconds. Together they narrow the bounds of the offset.
     const offset = clockOffset(clocks);
-    return { ...member, ...facts, clock: offset ? known(narrowedOffset(member.clock.value, offset)) : member.clock };
+    return {
+      ...member,
+      ...facts,
+      clock: offset ? knownFact(narrowedOffset(member.clock.value, offset)) : member.clock,
+    };
   }
 }

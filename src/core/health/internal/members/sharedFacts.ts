@@ -3,7 +3,7 @@ import type { EtcdReader } from '../../../etcd/etcdReader';
 import type { DeadlineOptions } from '../../deadline';
 import { anyKey, newest } from '../../hashMembers';
 import type { AuthenticationFacts, CompactionFacts, Fact, HashFacts, MemberFacts } from '../../healthFacts';
-import { known, notAsked, settleAsFact } from '../../healthFacts';
+import { knownFact, notAskedFact, settleAsFact } from '../../healthFacts';
 
 /**
  * Finds out whether authentication is enabled.
@@ -17,18 +17,18 @@ export async function authenticationFacts(
   const { memberAccess } = store;
   if (memberAccess.hasCredentials) {
     // The connection has a user name, and etcd reported whether authentication is enabled when a token was requested.
-    return known({ isEnabled: !store.isAuthenticationDisabled });
+    return knownFact({ isEnabled: !store.isAuthenticationDisabled });
   }
   const options = () => ({ timeoutMilliseconds: deadline.left, signal });
   const asked = await settleAsFact(memberAccess.authStatus(endpoint, options()));
   if (asked.value) {
-    return known({ isEnabled: asked.value.isEnabled });
+    return knownFact({ isEnabled: asked.value.isEnabled });
   }
   // Only a cluster with authentication enabled rejects requests with these codes. But it asks a client without a
   // certificate for a user name, so a denial then comes from a proxy.
   const isDeniedByProxy = asked.problem.code === 'auth.permissionDenied' && !memberAccess.hasClientCertificate;
   if (/^auth\./.test(asked.problem.code) && !isDeniedByProxy) {
-    return known({ isEnabled: true });
+    return knownFact({ isEnabled: true });
   }
   // Members before 3.5 do not report it. But clients with neither password nor certificate can read only if it is
   // disabled.
@@ -37,9 +37,9 @@ export async function authenticationFacts(
   }
   const read = await settleAsFact(memberAccess.look(endpoint, { key: anyKey, isSerializable: true }, options()));
   if (read.value) {
-    return known({ isEnabled: false });
+    return knownFact({ isEnabled: false });
   }
-  return /^auth\./.test(read.problem.code) ? known({ isEnabled: true }) : { problem: read.problem };
+  return /^auth\./.test(read.problem.code) ? knownFact({ isEnabled: true }) : { problem: read.problem };
 }
 
 /** Derived from answers that the members have already given: HashKV and /metrics both contain the compact revision. */
@@ -62,7 +62,7 @@ export function compactionFacts(
     }),
   );
   if (members.every(({ endpoint }) => endpoint === undefined)) {
-    return notAsked('memberUnreachable');
+    return notAskedFact('memberUnreachable');
   }
   if (compactRevision === undefined || currentRevision === undefined) {
     const problem = members.find(({ metrics }) => metrics.problem)?.metrics.problem;
@@ -71,7 +71,7 @@ export function compactionFacts(
     };
   }
   const compactions = members.flatMap(({ metrics }) => metrics.value?.lastCompactionAt ?? []);
-  return known({
+  return knownFact({
     currentRevision,
     // etcd reports -1 before the first compaction.
     compactRevision: compactRevision < 0n ? 0n : compactRevision,

@@ -4,7 +4,7 @@ import { yieldIfDue } from '../../../base/eventLoop';
 import type { ProviderCheck } from '../../../encryption/keyCandidates';
 import type { Summary } from '../../../keyspace/cachedPage';
 import { timeAt } from '../../../kubernetes/json';
-import { isBuiltIn } from '../../../kubernetes/manifests';
+import { isBuiltInGroup } from '../../../kubernetes/manifests';
 import { groupOf } from '../../../kubernetes/objectKinds';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../../kubernetes/registryPath';
@@ -393,7 +393,7 @@ function leftoversOf(reason: LeftoverReason, groups: readonly ObjectGroup[]): re
  */
 function isStoredHere({ apiVersion }: Owner, groups: ReadonlySet<string>): boolean {
   const group = groupOf(apiVersion);
-  return isBuiltIn(group) || groups.has(group);
+  return isBuiltInGroup(group) || groups.has(group);
 }
 
 /** The keys that a group keeps. A cluster can have ten thousand namespaces, and each is a group until the end. */

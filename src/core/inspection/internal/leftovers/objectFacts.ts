@@ -5,7 +5,7 @@ import type { KeyValue } from '../../../base/keyValue';
 import { nearRequestLimit } from '../../../health/thresholds';
 import type { Summary } from '../../../keyspace/cachedPage';
 import { isEncryptedAtRest } from '../../../kubernetes/atRestLabel';
-import { isForeign } from '../../../kubernetes/corruptedValue';
+import { isNonKubernetesValue } from '../../../kubernetes/corruptedValue';
 import type { DecodedValue } from '../../../kubernetes/decodedValue';
 import { decodePartly } from '../../../kubernetes/decodeValue';
 import { FieldSelection, selectFields } from '../../../kubernetes/fieldSelection';
@@ -117,7 +117,7 @@ export function summarizeObject(
   const bits =
     (isUndecodable(decoded) ? traits.corrupted : 0) |
     (decoded.format === 'kubernetes-compressed' ? traits.compressed : 0) |
-    (isForeign(decoded) ? traits.foreign : 0) |
+    (isNonKubernetesValue(decoded) ? traits.foreign : 0) |
     (isEncryptedAtRest(value) ? 0 : traits.plaintext) |
     (lease === 0n ? 0 : traits.leased) |
     (metadata ? traits.metadata : 0) |

@@ -3,7 +3,7 @@
 import { mapAtOnce } from '../../../base/concurrency';
 import { fieldAt, type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../../kubernetes/json';
 import { matchesSelector } from '../../../kubernetes/labelSelectors';
-import { isExpected, type Reference, referencesOf } from '../../../kubernetes/references';
+import { isReferenceRequired, type Reference, referencesOf } from '../../../kubernetes/references';
 import { shownMessage } from '../../../kubernetes/shownValue';
 import type { TimelineObject } from '../../changeTimeline';
 import { type ObjectReader, objectsAtOnce } from '../../objectReader';
@@ -370,7 +370,9 @@ export const neededKinds: ReadonlySet<string> = new Set([
 /** Returns true if an object requires what it refers to. Images are often pulled without their Secret. */
 export function needs(object: JsonObject, reference: Reference): boolean {
   return (
-    neededKinds.has(reference.kind) && !reference.path.includes('imagePullSecrets') && isExpected(object, reference)
+    neededKinds.has(reference.kind) &&
+    !reference.path.includes('imagePullSecrets') &&
+    isReferenceRequired(object, reference)
   );
 }
 

@@ -4,7 +4,7 @@ import { bytesFromText, compareBytes, textFromBytes } from '../../../base/bytes'
 import { prefixRange } from '../../../base/keyRange';
 import type { CallOptions } from '../../../base/keyValue';
 import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
-import { clippedTo, readTogether, unitedSpans } from '../../../keyspace/limitedReader';
+import { clipSpansToRange, readRangesInBatches, unitedSpans } from '../../../keyspace/limitedReader';
 import type { Span } from '../../../keyspace/spans';
 import { describeRegistryKey, knownResources } from '../../../kubernetes/registryPath';
 
@@ -50,7 +50,7 @@ export async function findNamespacedDirectories(
     keysOnly: true,
     limit: 1,
   }));
-  const firstKeys = (await readTogether(reader, peeks, options)).map(result => result.keyValues[0]?.key);
+  const firstKeys = (await readRangesInBatches(reader, peeks, options)).map(result => result.keyValues[0]?.key);
   const namespaced = custom.filter((_, index) => {
     const key = firstKeys[index];
     return key && describeRegistryKey(key, reader.etcdPrefixes)?.namespace !== undefined;
@@ -82,7 +82,7 @@ export function spansOfNamespaces(
 
 /** Returns the parts of a span between ascending parts of it. */
 function listGaps(whole: Span, parts: readonly Span[]): readonly Span[] {
-  const inside = clippedTo(parts, whole);
+  const inside = clipSpansToRange(parts, whole);
   const starts = [whole.key, ...inside.map(({ rangeEnd }) => rangeEnd)];
   return starts
     .map((key, index) => ({ key, rangeEnd: inside[index]?.key ?? whole.rangeEnd }))

@@ -17,7 +17,7 @@ import {
 } from '../../../kubernetes/json';
 import { managedFieldsBytes } from '../../../kubernetes/managedFieldsBytes';
 import { hasEnvelope, readerOfMessage } from '../../../kubernetes/objectEnvelope';
-import type { Check } from '../../../kubernetes/schema';
+import type { DecodingCheck } from '../../../kubernetes/schema';
 import { wholeObject } from '../../../kubernetes/shownValue';
 import { type WireReader, wireType } from '../../../kubernetes/wireReader';
 
@@ -42,7 +42,7 @@ export const fieldsFor = {
 export function decodedIn(
   value: Uint8Array | undefined,
   fields: FieldSelection,
-  check?: Check,
+  check?: DecodingCheck,
 ): DecodedValue | undefined {
   return value && value.length <= maxDecoded ? decodePartly(value, fields, check) : undefined;
 }

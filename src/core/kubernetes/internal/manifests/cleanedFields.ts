@@ -2,7 +2,7 @@
 
 import { presentItems } from '../../../base/collections';
 import { type JsonObject, type JsonValue, objectAt, objectsAt } from '../../json';
-import { fieldsThat, withField, without } from '../../objectCopies';
+import { filterFields, withField, withoutFields } from '../../objectCopies';
 import { yamlText } from '../render/yamlScalar';
 
 export interface CleanedObject {
@@ -34,7 +34,7 @@ export function cleanedFields(object: JsonObject, kind: string): CleanedObject {
 }
 
 function withoutInSpec(object: JsonObject, ...names: readonly string[]): JsonObject {
-  return withField(object, 'spec', without(objectAt(object, 'spec'), ...names));
+  return withField(object, 'spec', withoutFields(objectAt(object, 'spec'), ...names));
 }
 
 /**
@@ -55,15 +55,15 @@ function jobWithoutUid(object: JsonObject): JsonObject {
   }
   const template = objectAt(spec, 'template');
   const metadata = objectAt(template, 'metadata');
-  const labels = fieldsThat(objectAt(metadata, 'labels'), name => !jobLabels.has(name));
+  const labels = filterFields(objectAt(metadata, 'labels'), name => !jobLabels.has(name));
   const cleaned = withField(template, 'metadata', withField(metadata, 'labels', labels));
-  return withField(object, 'spec', withField(without(spec, 'selector'), 'template', cleaned));
+  return withField(object, 'spec', withField(withoutFields(spec, 'selector'), 'template', cleaned));
 }
 
 /** Without the uid of its claim, a volume waits for a new claim with the same name. */
 function unboundVolume(object: JsonObject): JsonObject {
   const spec = objectAt(object, 'spec');
-  const claim = without(objectAt(spec, 'claimRef'), 'uid', 'resourceVersion');
+  const claim = withoutFields(objectAt(spec, 'claimRef'), 'uid', 'resourceVersion');
   return withField(object, 'spec', withField(spec, 'claimRef', claim));
 }
 
@@ -98,7 +98,7 @@ export function addressNotes(object: JsonObject, cleaned: JsonObject): readonly 
 
 /** The tokens of a deleted ServiceAccount are invalid. Without data, the Secret gets a new one. */
 function tokenWithoutData(object: JsonObject): JsonObject {
-  return object.type === 'kubernetes.io/service-account-token' ? without(object, 'data') : object;
+  return object.type === 'kubernetes.io/service-account-token' ? withoutFields(object, 'data') : object;
 }
 
 /**
@@ -109,10 +109,10 @@ function serviceWithoutAddresses(object: JsonObject): JsonObject {
   const spec = objectAt(object, 'spec');
   const chosen = fieldsChosen(object);
   const ports = objectsAt(spec, 'ports').map(port =>
-    chosen.some(fields => 'f:nodePort' in portFields(fields, port)) ? port : without(port, 'nodePort'),
+    chosen.some(fields => 'f:nodePort' in portFields(fields, port)) ? port : withoutFields(port, 'nodePort'),
   );
   const dropped = ['clusterIP', 'healthCheckNodePort'].filter(name => !chosen.some(fields => `f:${name}` in fields));
-  const cleaned = without(spec, ...dropped, ...presentItems([dropped.includes('clusterIP') && 'clusterIPs']));
+  const cleaned = withoutFields(spec, ...dropped, ...presentItems([dropped.includes('clusterIP') && 'clusterIPs']));
   return withField(object, 'spec', { ...cleaned, ...('ports' in spec && { ports }) });
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { type JsonObject, objectAt, objectsAt } from '../../json';
-import { withField, without } from '../../objectCopies';
+import { withField, withoutFields } from '../../objectCopies';
 
 /** Fields that v1beta1 has once for all versions, and v1 for each. */
 const fieldsOfVersions = ['additionalPrinterColumns', 'subresources', 'validation', 'selectableFields'];
@@ -20,7 +20,7 @@ export function currentDefinition(object: JsonObject): JsonObject {
   const named = stored.length > 0 ? stored : [{ name: spec.version ?? '', served: true, storage: true }];
   const current = withField(
     withField(
-      without(spec, 'version', ...fieldsOfVersions),
+      withoutFields(spec, 'version', ...fieldsOfVersions),
       'versions',
       named.map(version => versionOf(version, spec)),
     ),
@@ -28,7 +28,7 @@ export function currentDefinition(object: JsonObject): JsonObject {
     conversionOf(objectAt(spec, 'conversion')),
   );
   // v1 has no such setting for the whole definition, only inside each schema.
-  return { ...object, apiVersion: 'apiextensions.k8s.io/v1', spec: without(current, 'preserveUnknownFields') };
+  return { ...object, apiVersion: 'apiextensions.k8s.io/v1', spec: withoutFields(current, 'preserveUnknownFields') };
 }
 
 function versionOf(version: JsonObject, spec: JsonObject): JsonObject {
@@ -40,7 +40,7 @@ function versionOf(version: JsonObject, spec: JsonObject): JsonObject {
   const selectable = version.selectableFields ?? spec.selectableFields;
   const root = 'openAPIV3Schema' in schema ? objectAt(schema, 'openAPIV3Schema') : { type: 'object' };
   return {
-    ...without(version, 'additionalPrinterColumns'),
+    ...withoutFields(version, 'additionalPrinterColumns'),
     schema: { openAPIV3Schema: spec.preserveUnknownFields === true ? { ...root, [keepsUnknownFields]: true } : root },
     ...(subresources !== undefined && { subresources }),
     ...(selectable !== undefined && { selectableFields: selectable }),
@@ -58,6 +58,6 @@ function columnOf(column: JsonObject): JsonObject {
 function conversionOf(conversion: JsonObject): JsonObject {
   const { webhookClientConfig: clientConfig, conversionReviewVersions, ...others } = conversion;
   return clientConfig === undefined
-    ? without(conversion, 'conversionReviewVersions')
+    ? withoutFields(conversion, 'conversionReviewVersions')
     : { ...others, webhook: { clientConfig, conversionReviewVersions: conversionReviewVersions ?? ['v1beta1'] } };
 }

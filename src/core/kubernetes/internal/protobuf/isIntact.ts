@@ -6,7 +6,7 @@
 import { latin1FromBytes } from '../../../base/bytes';
 import { maxNesting } from '../../decodingProblem';
 import { canonicalQuantity } from '../../quantity';
-import type { Check, FieldType, MessageType } from '../../schema';
+import type { DecodingCheck, FieldType, MessageType } from '../../schema';
 import { wireType } from '../../wireReader';
 import { maxMessages } from './decodeMessage';
 
@@ -40,7 +40,13 @@ interface Rules {
 let messagesLeft = 0;
 
 /** Returns true if `decodeMessage` certainly finds no problem in a range of bytes. */
-export function isIntact(type: MessageType, bytes: Uint8Array, start: number, end: number, check: Check): boolean {
+export function isIntact(
+  type: MessageType,
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  check: DecodingCheck,
+): boolean {
   messagesLeft = maxMessages;
   return isMessage(rulesOfType(type), bytes, start, end, 0, check === 'everything');
 }

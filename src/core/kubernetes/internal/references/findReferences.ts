@@ -1,7 +1,7 @@
 import { isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { ProblemError } from '../../decodingProblem';
 import { type FieldPath, type JsonValue, setProperty } from '../../json';
-import { isExpected, referencesOf } from '../../references';
+import { isReferenceRequired, referencesOf } from '../../references';
 import {
   type FieldPlace,
   type LocatedObject,
@@ -34,7 +34,9 @@ export function findReferences(
   );
   const values = new Map(places.filter(place => !place.isFieldName).map(place => [JSON.stringify(place.path), place]));
   const expected = references.flatMap(reference => {
-    const place = isExpected(located.object, reference) ? values.get(JSON.stringify(reference.path)) : undefined;
+    const place = isReferenceRequired(located.object, reference)
+      ? values.get(JSON.stringify(reference.path))
+      : undefined;
     return place ? [{ ...reference, start: place.start, end: place.end }] : [];
   });
   return { references, places, expected };

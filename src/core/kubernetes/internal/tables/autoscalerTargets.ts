@@ -4,7 +4,7 @@
  */
 
 import { type JsonObject, type JsonValue, numberAt, objectAt, objectsAt, textAt } from '../../json';
-import { none } from '../../tableLayout';
+import { noneCell } from '../../tableLayout';
 
 const maxMetrics = 2;
 const unknown = '<unknown>';
@@ -21,7 +21,7 @@ export function formatTargets(autoscaler: JsonValue): string {
     .slice(0, maxMetrics)
     .map((metric, index) => formatMetric(metric, objectAt(autoscaler, 'status', 'currentMetrics', index)));
   const more = metrics.length > maxMetrics ? ` + ${metrics.length - maxMetrics} more...` : '';
-  return (shown.join(', ') || none) + more;
+  return (shown.join(', ') || noneCell) + more;
 }
 
 function formatMetric(metric: JsonObject, status: JsonObject): string {

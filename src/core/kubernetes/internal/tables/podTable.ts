@@ -17,7 +17,7 @@ import {
   commonFields,
   findStatusCondition,
   isConditionTrue,
-  none,
+  noneCell,
   type ObjectHealth,
   type ObjectSummary,
   objectAge,
@@ -91,10 +91,10 @@ function readWideCells(pod: JsonValue): readonly string[] {
   const trueTypes = new Set(conditions.filter(({ status }) => status === 'True').map(({ type }) => type));
   const passed = gates.filter(({ conditionType }) => trueTypes.has(conditionType));
   return [
-    textAt(pod, 'status', 'podIP') || textAt(pod, 'status', 'podIPs', 0, 'ip') || none,
-    textAt(pod, 'spec', 'nodeName') || none,
-    textAt(pod, 'status', 'nominatedNodeName') || none,
-    gates.length > 0 ? `${passed.length}/${gates.length}` : none,
+    textAt(pod, 'status', 'podIP') || textAt(pod, 'status', 'podIPs', 0, 'ip') || noneCell,
+    textAt(pod, 'spec', 'nodeName') || noneCell,
+    textAt(pod, 'status', 'nominatedNodeName') || noneCell,
+    gates.length > 0 ? `${passed.length}/${gates.length}` : noneCell,
   ];
 }
 

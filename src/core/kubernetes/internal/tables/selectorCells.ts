@@ -1,12 +1,12 @@
 /** Selectors as kubectl prints them. Source: k8s.io/apimachinery, pkg/labels. */
 
 import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../json';
-import { none } from '../../tableLayout';
+import { noneCell } from '../../tableLayout';
 
 /** Returns `app=web,tier=db`. */
 export function formatLabels(labels: JsonObject): string {
   const pairs = Object.keys(labels).map(name => `${name}=${textAt(labels, name)}`);
-  return pairs.sort().join() || none;
+  return pairs.sort().join() || noneCell;
 }
 
 /** Returns `app=web,tier notin (db)` for a metav1.LabelSelector. */
@@ -17,7 +17,7 @@ export function formatLabelSelector(selector: JsonObject): string {
     ...objectsAt(selector, 'matchExpressions').map(readExpression),
   ];
   requirements.sort((one, other) => Number(one.key > other.key) - Number(one.key < other.key));
-  return requirements.map(({ text }) => text).join() || none;
+  return requirements.map(({ text }) => text).join() || noneCell;
 }
 
 function readExpression(expression: JsonObject): { readonly key: string; readonly text: string } {

@@ -1,5 +1,5 @@
 import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt, setProperty } from '../../json';
-import { without } from '../../objectCopies';
+import { withoutFields } from '../../objectCopies';
 import { canonicalQuantity } from '../../quantity';
 import type { FieldType, MessageType } from '../../schema';
 import { withDefaults } from '../create/apiDefaults';
@@ -53,7 +53,7 @@ function withPodDefaults(pod: JsonObject): JsonObject {
   // `serviceAccount` is an alias, which the API server overwrites.
   return {
     ...pod,
-    spec: { enableServiceLinks: true, ...without(spec, 'serviceAccount'), ...Object.fromEntries(lists), volumes },
+    spec: { enableServiceLinks: true, ...withoutFields(spec, 'serviceAccount'), ...Object.fromEntries(lists), volumes },
   };
 }
 

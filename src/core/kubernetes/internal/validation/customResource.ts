@@ -14,7 +14,7 @@ import {
   objectsAt,
   setProperty,
 } from '../../json';
-import { type FormatName, formats } from '../../stringFormats';
+import { type FormatName, stringFormats } from '../../stringFormats';
 import { type Field, newFindings } from './checkedField';
 import { goPattern } from './goPattern';
 import { identityOf, range, unique } from './rules';
@@ -144,7 +144,7 @@ function checkString(schema: JsonObject, field: Field): void {
     field.refuse('tooLong', { max });
   }
   const format = schemaFormats.get(schema.format);
-  if (format && !formats[format](text)) {
+  if (format && !stringFormats[format](text)) {
     field.refuse('format', { format });
   }
   const pattern = typeof schema.pattern === 'string' ? schema.pattern : '';

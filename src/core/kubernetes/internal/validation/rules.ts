@@ -5,7 +5,7 @@
 
 import { equalJson, isJsonObject, type JsonValue, pathText } from '../../json';
 import { quantityNumber } from '../../quantity';
-import { type FormatName, formats } from '../../stringFormats';
+import { type FormatName, stringFormats } from '../../stringFormats';
 import type { Field } from './checkedField';
 
 export interface Rule {
@@ -88,7 +88,7 @@ export function oneOf(text: string | readonly string[]): Rule {
 
 export function format(name: FormatName, prepare = (text: string) => text): Rule {
   return field =>
-    typeof field.value === 'string' && !formats[name](prepare(field.value))
+    typeof field.value === 'string' && !stringFormats[name](prepare(field.value))
       ? field.refuse('format', { format: name })
       : undefined;
 }

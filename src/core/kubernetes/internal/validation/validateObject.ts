@@ -1,5 +1,5 @@
 import { equalJson, type JsonObject, pathText } from '../../json';
-import { without } from '../../objectCopies';
+import { withoutFields } from '../../objectCopies';
 import type { Refusal, Validation } from '../../refusal';
 import { findKind } from '../../schema';
 import { withTimeLimit } from '../search/textPattern';
@@ -81,7 +81,7 @@ async function collectFindings(
       root.at('status').skip('status');
     }
     const status: JsonObject = before?.status === undefined ? {} : { status: before.status };
-    checker.check(checker.ignoresStatus ? root.with({ ...without(edited, 'status'), ...status }) : root);
+    checker.check(checker.ignoresStatus ? root.with({ ...withoutFields(edited, 'status'), ...status }) : root);
   }, milliseconds);
   if (isComplete && findings.celJobs.length > 0) {
     const cel = await import('./cel');

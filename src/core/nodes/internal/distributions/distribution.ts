@@ -1,6 +1,6 @@
 /** What etcdscope knows about one way to run etcd. Callers ask for a trait, and never for a name. */
 
-import type { Layout } from '../../distributionLayout';
+import type { DistributionLayout } from '../../distributionLayout';
 import type { NodeProfile } from '../../nodeProfile';
 import type { ClientFiles, NodeSetup, Peer } from '../../nodeSetup';
 import type { NodeStep } from '../../nodeStep';
@@ -29,7 +29,7 @@ export interface Execution {
 }
 
 /** A distribution with procedures. Each member is required, so that a new one does not compile until all is decided. */
-export interface Distribution extends Layout {
+export interface Distribution extends DistributionLayout {
   isRecognized(traces: MemberTraces): boolean;
   /** What only its commands and its programs print. */
   readonly words: RegExp | undefined;

@@ -10,7 +10,7 @@ import type { NodeSetup } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
 import { prepareFirstNode, type Restore, type RestoreSteps } from '../../planRestore';
-import { check, patience, requireTrusted, waitUntil } from '../../scriptGuards';
+import { maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
 import { hostOf } from '../../urlParts';
 import { commonDriver, requireStopped, runAsRootOn } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
@@ -35,9 +35,9 @@ const findTokenFile = `token=$(${readOption('--token-file')})`;
 const driver: Driver = {
   ...commonDriver,
   prepare: () => [
-    check(`systemctl cat ${unit} >/dev/null`, `This machine has no unit ${unit}.`),
+    requireCondition(`systemctl cat ${unit} >/dev/null`, `This machine has no unit ${unit}.`),
     requireTrusted(program),
-    check(
+    requireCondition(
       `[ -z "$(find_owner "\${data%/etcd}")" ] && ! mountpoint -q "$data"`,
       'The data directory cannot be set aside: it is a mount point, or a user other than root can replace it.',
     ),
@@ -47,14 +47,14 @@ const driver: Driver = {
   checkRole: ({ joins }) => {
     if (joins) {
       const advice = `Add --token-file=/etc/k0s/k0stoken to the unit ${unit}. Without it, this controller would start an empty cluster.`;
-      return [findTokenFile, check('[ -n "$token" ]', advice)];
+      return [findTokenFile, requireCondition('[ -n "$token" ]', advice)];
     }
     // The restore takes the peer address from the k0s.yaml in its archive, which in a backup is that of any controller.
     return [
       `config=$(${readOption('--config|-c')})`,
       `[ -n "$config" ] || [ ! -e /etc/k0s/k0s.yaml ] || config=/etc/k0s/k0s.yaml`,
       `if [ -n "$config" ]; then cat "$config"; else ${program} config create; fi >"$work/k0s.yaml"`,
-      check(
+      requireCondition(
         `[ -s "\${data%/etcd}/pki/ca.key" ]`,
         'This machine lacks the keys of the cluster. Copy the folder pki from a backup of k0s first.',
       ),
@@ -62,9 +62,14 @@ const driver: Driver = {
   },
   // Its API server is ready only if its member has a quorum.
   requireMajority: () => [
-    check(`${kubectl} get --raw=/readyz/etcd`, 'This controller has no quorum. Run this block on one that works.'),
+    requireCondition(
+      `${kubectl} get --raw=/readyz/etcd`,
+      'This controller has no quorum. Run this block on one that works.',
+    ),
   ],
-  requireDown: () => [check(`! ${kubectl} get --raw=/readyz/etcd`, 'This member is healthy. Diagnose it again.')],
+  requireDown: () => [
+    requireCondition(`! ${kubectl} get --raw=/readyz/etcd`, 'This member is healthy. Diagnose it again.'),
+  ],
   saveSnapshot: () => [`${program} backup ${dataOption} --save-path="$work"`],
   stop: () => [`systemctl stop ${unit}`, requireStopped],
   // The restore refuses a data directory with any file in it.
@@ -80,12 +85,12 @@ const driver: Driver = {
     const store = `umask 077 && cat >${findWorkFolder(node, run)}/token`;
     // A controller serves Kubernetes some seconds before it can create a token.
     return [
-      waitUntil(patience.brief, `token=$(${runAsRootOn(from, create)})`, 'k0s does not create a token.'),
+      waitUntil(maxWaitSeconds.brief, `token=$(${runAsRootOn(from, create)})`, 'k0s does not create a token.'),
       `printf %s "$token" | ${runAsRootOn(node, store)}`,
     ];
   },
   useJoinToken: () => [
-    check('[ -s "$work/token" ]', 'Create the token first.'),
+    requireCondition('[ -s "$work/token" ]', 'Create the token first.'),
     findTokenFile,
     'install -m 600 "$work/token" "$token"',
   ],

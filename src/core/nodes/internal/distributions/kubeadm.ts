@@ -2,13 +2,19 @@
 
 import { presentItems } from '../../../base/collections';
 import { shellWord } from '../../../base/shellQuoting';
-import { kubeadmCertificateFolders, kubeadmCertificates, manifests, pki, stoppedManifests } from '../../kubeadmLayout';
+import {
+  kubeadmCertificateFolders,
+  kubeadmCertificates,
+  manifestsFolder,
+  pkiFolder,
+  stoppedManifestsFolder,
+} from '../../kubeadmLayout';
 import { createWorkFolder, findWorkFolder, usualDataDirectory } from '../../nodePaths';
-import { blanks, type NodeSetup } from '../../nodeSetup';
+import { type NodeSetup, setupPlaceholders } from '../../nodeSetup';
 import { stepsOn } from '../../nodeStep';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { restoreEachMember } from '../../planRestore';
-import { check, isSimpleFlag, patience, requireTrusted, waitUntil } from '../../scriptGuards';
+import { isSimpleFlag, maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
 import { hostOf } from '../../urlParts';
 import {
   checkDataOwner,
@@ -33,9 +39,9 @@ import {
 import type { Commands, Driver } from '../drivers/driver';
 import { clientIn, type Distribution } from './distribution';
 
-const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${stoppedManifests}/etcd.yaml)`;
+const findManifest = `manifest=$(ls ${manifestsFolder}/etcd.yaml 2>/dev/null || ls ${stoppedManifestsFolder}/etcd.yaml)`;
 
-const requireKubeletCertificate = check(
+const requireKubeletCertificate = requireCondition(
   `! ${isKubeletExpired}`,
   'The client certificate of the kubelet has expired. Replace it first.',
 );
@@ -61,7 +67,11 @@ const endProcess: Commands = [
   '[ -n "$flag" ]',
   // It waits for its clients, and a suspended process ignores the request.
   `for second in $(seq 15); do ${signalAll('TERM', '"^[^ ]*etcd .*$flag"')} && break; sleep 1; done`,
-  waitUntil(patience.brief, `${signalAll('KILL', '"^[^ ]*etcd .*$flag"')} &&\n  ${isStopped}`, 'etcd does not stop.'),
+  waitUntil(
+    maxWaitSeconds.brief,
+    `${signalAll('KILL', '"^[^ ]*etcd .*$flag"')} &&\n  ${isStopped}`,
+    'etcd does not stop.',
+  ),
 ];
 
 /** Without a configuration, kubeadm takes the address of the default route, and fails if there is none. */
@@ -92,8 +102,8 @@ const driver: Driver = {
   prepare: ({ node }) =>
     presentItems([
       findManifest,
-      node.peerUrl !== blanks.peerUrl &&
-        check(
+      node.peerUrl !== setupPlaceholders.peerUrl &&
+        requireCondition(
           `grep -qF -e ${shellWord(`- --initial-advertise-peer-urls=${node.peerUrl}`)} "$manifest"`,
           `This is not the node with the peer URL ${node.peerUrl}.`,
         ),
@@ -110,21 +120,21 @@ const driver: Driver = {
     'mkdir -p "$work/image"',
     `! is_trusted ctr || ! ctr -n k8s.io images mount "$image" "$work/image" ||\n  { install "$work"/image/usr/local/bin/etcd?tl "$work/bin/" && ctr -n k8s.io images unmount --rm "$work/image"; }`,
     ...linkTools(),
-    check(hasTools, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
+    requireCondition(hasTools, 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
   ],
   checkLauncher: () => [
     findManifest,
-    check(
+    requireCondition(
       `grep -qE "^ *path: ($data|\${data%/*})/?$" "$manifest" && ! grep -qe -wal-dir "$manifest"`,
       'The manifest has a different data directory, or a separate one for the log.',
     ),
-    check(
-      `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifests} | grep -cv '/etcd.yaml$')" = 0 ]`,
-      `${manifests} has a copy of etcd.yaml.`,
+    requireCondition(
+      `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifestsFolder} | grep -cv '/etcd.yaml$')" = 0 ]`,
+      `${manifestsFolder} has a copy of etcd.yaml.`,
     ),
     ...checkDataOwner,
     requireKubeletCertificate,
-    check(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
+    requireCondition(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
   ],
   checkSnapshot: step => [
     ...commonDriver.checkSnapshot(step),
@@ -151,22 +161,22 @@ const driver: Driver = {
       : undefined;
   },
   // The manifest was edited only while it was outside of the folder of the kubelet.
-  restoreSettings: () => [`[ -e ${manifests}/etcd.yaml ] || cp "$work/etcd.yaml" ${stoppedManifests}/`],
+  restoreSettings: () => [`[ -e ${manifestsFolder}/etcd.yaml ] || cp "$work/etcd.yaml" ${stoppedManifestsFolder}/`],
   alignFlags: () => editManifest(String.raw`s/^\s*- --/    - --/`),
-  parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifests}/${fileName}`)} "$work/"`],
+  parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifestsFolder}/${fileName}`)} "$work/"`],
   copyAuthority: ({ node, from }, run) => {
     const folder = findWorkFolder(node, run);
     const store = `umask 077 && mkdir -p ${folder} && tar -x -C ${folder}`;
-    return [`${runAsRootOn(from, `tar -ch -C ${pki}/etcd ca.crt ca.key`)} |\n  ${runAsRootOn(node, store)}`];
+    return [`${runAsRootOn(from, `tar -ch -C ${pkiFolder}/etcd ca.crt ca.key`)} |\n  ${runAsRootOn(node, store)}`];
   },
   installAuthority: ({ fingerprint }) => [
-    check(
+    requireCondition(
       `openssl x509 -in "$work/ca.crt" -noout -fingerprint -sha256 | grep -qF ${shellWord(fingerprint)}`,
       'The CA of the cluster is not in the work folder. Copy it first.',
     ),
-    `[ -e "$work/former" ] || { mkdir "$work/former" && cp -p ${pki}/etcd/ca.* "$work/former/"; }`,
-    `install -m 644 "$work/ca.crt" ${pki}/etcd/ca.crt`,
-    `[ ! -e "$work/ca.key" ] || mv -f "$work/ca.key" ${pki}/etcd/ca.key`,
+    `[ -e "$work/former" ] || { mkdir "$work/former" && cp -p ${pkiFolder}/etcd/ca.* "$work/former/"; }`,
+    `install -m 644 "$work/ca.crt" ${pkiFolder}/etcd/ca.crt`,
+    `[ ! -e "$work/ca.key" ] || mv -f "$work/ca.key" ${pkiFolder}/etcd/ca.key`,
   ],
   // The keys of the CAs never change, and must not be spread.
   keepCertificates: () => [
@@ -180,24 +190,24 @@ const driver: Driver = {
     const { name, pair, ca } = kubeadmCertificates[role];
     return [
       'mkdir -p "$work/pki/etcd"',
-      `ln -sf ${pki}/${ca}.crt ${pki}/${ca}.key "$work/pki/${ca.replace(/ca$/, '')}"`,
-      String.raw`names=$(! openssl verify -no_check_time -CAfile ${pki}/${ca}.crt ${pki}/${pair}.crt >&2 ||
-  openssl x509 -in ${pki}/${pair}.crt -noout -ext subjectAltName | sed -nE 's/(DNS|IP Address):([^,]+)/"\2"/gp')`,
+      `ln -sf ${pkiFolder}/${ca}.crt ${pkiFolder}/${ca}.key "$work/pki/${ca.replace(/ca$/, '')}"`,
+      String.raw`names=$(! openssl verify -no_check_time -CAfile ${pkiFolder}/${ca}.crt ${pkiFolder}/${pair}.crt >&2 ||
+  openssl x509 -in ${pkiFolder}/${pair}.crt -noout -ext subjectAltName | sed -nE 's/(DNS|IP Address):([^,]+)/"\2"/gp')`,
       ...writeConfiguration(
         node,
         '"certificatesDir: $work/pki" "apiServer: {certSANs: [$names]}" "etcd: {local: {serverCertSANs: [$names], peerCertSANs: [$names]}}"',
       ),
       `kubeadm init phase certs ${name} --config "$work/kubeadm.yaml"`,
-      `cat "$work/pki/${pair}.crt" >${pki}/${pair}.crt`,
-      `install -m 600 "$work/pki/${pair}.key" ${pki}/${pair}.key`,
+      `cat "$work/pki/${pair}.crt" >${pkiFolder}/${pair}.crt`,
+      `install -m 600 "$work/pki/${pair}.key" ${pkiFolder}/${pair}.key`,
     ];
   },
   changeAddress: ({ node, from }) => {
     const to = hostOf(node.peerUrl);
-    const files = `${manifests}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
+    const files = `${manifestsFolder}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
     return /^[\d.]+ [\w.]+$/.test(`${from} ${to}`)
       ? [
-          check(`ip -o address | grep -qF ' ${to}/'`, `This machine does not have the address ${to}.`),
+          requireCondition(`ip -o address | grep -qF ' ${to}/'`, `This machine does not have the address ${to}.`),
           `sed -i 's/\\b${from.replaceAll('.', '\\.')}\\b/${to}/g' \\\n  ${files}`,
         ]
       : undefined;
@@ -210,12 +220,12 @@ export const kubeadm: Distribution = {
   label: 'kubeadm',
   dataDirectory: usualDataDirectory,
   service: 'kubelet',
-  manifests,
-  client: clientIn(`${pki}/etcd`, 'ca.crt', 'healthcheck-client'),
+  manifests: manifestsFolder,
+  client: clientIn(`${pkiFolder}/etcd`, 'ca.crt', 'healthcheck-client'),
   certificateFolders: kubeadmCertificateFolders,
   keyPrefix: '/registry/configmaps/kube-system/kubeadm-config',
   // kubeadm also issues the certificates of an etcd that runs as a unit.
-  isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${pki}/etcd/`) && !hasUnit,
+  isRecognized: ({ certificateFile, hasUnit }) => certificateFile.startsWith(`${pkiFolder}/etcd/`) && !hasUnit,
   words: /\bkubeadm\b|\/etc\/kubernetes\/manifests\/etcd\.yaml/,
   driver,
   planRestore: restoreEachMember,
@@ -223,13 +233,13 @@ export const kubeadm: Distribution = {
   planRejoin: rejoin => [...rejoinWithEtcdctl(rejoin), ...stepsOn(rejoin.node, 'restartKubernetes')],
   execution: {
     findStopMark: () => ({
-      path: `${stoppedManifests}/etcd.yaml`,
-      startCommand: `mv -n ${stoppedManifests}/etcd.yaml ${manifests}/`,
+      path: `${stoppedManifestsFolder}/etcd.yaml`,
+      startCommand: `mv -n ${stoppedManifestsFolder}/etcd.yaml ${manifestsFolder}/`,
     }),
     writeJoinCommand: () =>
       'kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"',
     isInUsualPlace: ({ launcher }) =>
-      [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`),
+      [manifestsFolder, stoppedManifestsFolder].some(folder => launcher?.path === `${folder}/etcd.yaml`),
   },
   trial: 'inTests',
   hasShell: true,

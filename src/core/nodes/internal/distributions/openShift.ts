@@ -7,7 +7,7 @@ import { createWorkFolder, usualDataDirectory } from '../../nodePaths';
 import { stepsOn } from '../../nodeStep';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { prepareFirstNode } from '../../planRestore';
-import { check, patience, waitUntil } from '../../scriptGuards';
+import { maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
 import { commonDriver, isStopped } from '../drivers/commonDriver';
 import { parkManifest } from '../drivers/controlPlaneSteps';
 import type { Driver } from '../drivers/driver';
@@ -19,7 +19,7 @@ const driver: Driver = {
   rebuild: commonDriver.rebuild,
   upload: commonDriver.upload,
   prepare: () => [
-    check(`[ -x ${scripts}/cluster-restore.sh ]`, 'This is not a control plane node of OpenShift.'),
+    requireCondition(`[ -x ${scripts}/cluster-restore.sh ]`, 'This is not a control plane node of OpenShift.'),
     createWorkFolder,
     `find /var/log/pods -maxdepth 1 -name 'openshift-etcd_etcd-*' -exec cp -rL {} "$work/" ';'`,
   ],
@@ -32,7 +32,7 @@ const driver: Driver = {
     // The script exists since 4.18.
     `[ ! -x ${scripts}/disable-etcd.sh ] || ${scripts}/disable-etcd.sh`,
     ...parkManifest('etcd-pod.yaml'),
-    waitUntil(patience.start, isStopped, 'etcd does not stop.'),
+    waitUntil(maxWaitSeconds.start, isStopped, 'etcd does not stop.'),
   ],
   stopApiServer: () =>
     parkManifest('kube-apiserver-pod.yaml').map(command => `[ -x ${scripts}/disable-etcd.sh ] || ${command}`),

@@ -1,6 +1,6 @@
 /** etcd in Docker, from a Helm chart, or started in an unknown way. A person stops, configures and starts it. */
 
-import { blanks } from '../../nodeSetup';
+import { setupPlaceholders } from '../../nodeSetup';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { restoreEachMember } from '../../planRestore';
 import { commonDriver } from '../drivers/commonDriver';
@@ -8,7 +8,7 @@ import type { Distribution } from './distribution';
 
 export const other: Distribution = {
   label: 'etcd',
-  dataDirectory: blanks.dataDirectory,
+  dataDirectory: setupPlaceholders.dataDirectory,
   isRecognized: () => false,
   words: undefined,
   driver: commonDriver,

@@ -5,13 +5,13 @@
  */
 
 import { shellWord } from '../../../base/shellQuoting';
-import type { Layout } from '../../distributionLayout';
+import type { DistributionLayout } from '../../distributionLayout';
 import { createWorkFolder, findServerFolder, snapshotFile } from '../../nodePaths';
 import type { NodeSetup } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import { guardRejoin, type Rejoin } from '../../planRejoin';
 import { prepareFirstNode, type Restore, type RestoreSteps } from '../../planRestore';
-import { check } from '../../scriptGuards';
+import { requireCondition } from '../../scriptGuards';
 import { commonDriver, requireStopped } from '../drivers/commonDriver';
 import { awaitRevision } from '../drivers/controlPlaneSteps';
 import type { Driver } from '../drivers/driver';
@@ -38,7 +38,7 @@ function createDriver(program: Program, unit: string): Driver {
   return {
     ...commonDriver,
     prepare: () => [
-      check(`systemctl cat ${unit} >/dev/null`, `This machine has no unit ${unit}.`),
+      requireCondition(`systemctl cat ${unit} >/dev/null`, `This machine has no unit ${unit}.`),
       createWorkFolder,
       `journalctl -u ${unit} -n 10000 -o short-iso >>"$work/${program}.log"`,
       `[ ! -d /var/log/pods ] || find /var/log/pods -maxdepth 1 -name 'kube-system_etcd-*' -exec cp -rL {} "$work/" ';'`,
@@ -46,13 +46,13 @@ function createDriver(program: Program, unit: string): Driver {
     checkRole: ({ joins }) =>
       joins
         ? [
-            check(
+            requireCondition(
               `${hasSetting('server')} ||\n  { systemctl cat ${unit}; cat /etc/systemd/system/${unit}.service.env; } 2>/dev/null | grep -qE -e '--server\\b|_URL='`,
               'Set server and token in config.yaml, for a different server. Without them, this one would start an empty cluster.',
             ),
           ]
         : [
-            check(`! ${hasSetting('server')}`, 'Remove server from config.yaml. The reset refuses it.'),
+            requireCondition(`! ${hasSetting('server')}`, 'Remove server from config.yaml. The reset refuses it.'),
             `for flag in node-ip node-name data-dir secrets-encryption\n  do ! systemctl cat ${unit} | grep -qe "--$flag" || ${hasSetting('$flag')} ||\n  fail "Copy $flag from the unit to config.yaml. The reset does not get the flags of the unit."; done`,
             // The key with the certificates is named after the password in the token (pkg/cluster/storage.go).
             `token=$(cat "$work/token" 2>/dev/null || cat "${serverFolder}/token")`,
@@ -62,10 +62,12 @@ function createDriver(program: Program, unit: string): Driver {
     requireMajority: ({ through, minMembers }) =>
       through.length >= minMembers
         ? through.map(endpoint =>
-            check(`${kubectlAt(endpoint)} get --raw=/readyz/etcd`, 'Not all other members are healthy.'),
+            requireCondition(`${kubectlAt(endpoint)} get --raw=/readyz/etcd`, 'Not all other members are healthy.'),
           )
         : undefined,
-    requireDown: () => [check(`! ${kubectl} get --raw=/readyz/etcd`, 'This member is healthy. Diagnose it again.')],
+    requireDown: () => [
+      requireCondition(`! ${kubectl} get --raw=/readyz/etcd`, 'This member is healthy. Diagnose it again.'),
+    ],
     saveSnapshot: () => [`${program} etcd-snapshot save`],
     stop: () => stop,
     setAside: () => [
@@ -77,7 +79,7 @@ function createDriver(program: Program, unit: string): Driver {
     resetCluster: () => [
       `token=$(cat "$work/token" 2>/dev/null || cat "${serverFolder}/token")`,
       `${program.toUpperCase()}_TOKEN=$token ${program} server --cluster-reset --cluster-reset-restore-path=${snapshotFile} --etcd-s3=false`,
-      check(`[ -e "${databaseFolder}/reset-flag" ]`, 'The reset has not finished.'),
+      requireCondition(`[ -e "${databaseFolder}/reset-flag" ]`, 'The reset has not finished.'),
     ],
     start: () => [`systemctl start ${unit}`],
     restart: () => [`systemctl restart ${unit}`],
@@ -120,7 +122,10 @@ function planRejoin(rejoin: Rejoin): readonly NodeStep[] {
   ];
 }
 
-function define(program: Program, layout: Required<Pick<Layout, 'label' | 'service' | 'keyPrefix'>>): Distribution {
+function define(
+  program: Program,
+  layout: Required<Pick<DistributionLayout, 'label' | 'service' | 'keyPrefix'>>,
+): Distribution {
   const folder = findServerFolder(program);
   return {
     ...layout,

@@ -6,10 +6,10 @@
 import { presentItems } from '../../../base/collections';
 import { shellWord } from '../../../base/shellQuoting';
 import { createWorkFolder, usualDataDirectory } from '../../nodePaths';
-import { blanks, type NodeSetup } from '../../nodeSetup';
+import { type NodeSetup, setupPlaceholders } from '../../nodeSetup';
 import { rejoinWithEtcdctl } from '../../planRejoin';
 import { restoreEachMember } from '../../planRestore';
-import { check, isSimpleFlag } from '../../scriptGuards';
+import { isSimpleFlag, requireCondition } from '../../scriptGuards';
 import { hostOf } from '../../urlParts';
 import {
   checkDataOwner,
@@ -36,7 +36,7 @@ const findProgram = (node: NodeSetup) =>
 export function findSettings(node: NodeSetup): Commands {
   return [
     `set -- $(${show(node, 'FragmentPath,DropInPaths,EnvironmentFiles')} | grep -o '/[^ ]*' | xargs -r ls -d 2>/dev/null)`,
-    check('[ $# -gt 0 ]', `This machine has no unit ${node.unit}.`),
+    requireCondition('[ $# -gt 0 ]', `This machine has no unit ${node.unit}.`),
     String.raw`config=$(sed -nE 's,^[^#]*([- ]-config-file[= ]+|ETCD_CONFIG_FILE=)"?(/[^ "\\]+).*,\2,p' "$@" | tail -n 1)`,
     'set -- "$@" $config',
   ];
@@ -90,9 +90,9 @@ const driver: Driver = {
   prepare: ({ node }) =>
     presentItems([
       // Without a setting, the peer URL is at localhost.
-      node.peerUrl === blanks.peerUrl || hostOf(node.peerUrl) === 'localhost'
+      node.peerUrl === setupPlaceholders.peerUrl || hostOf(node.peerUrl) === 'localhost'
         ? undefined
-        : check(
+        : requireCondition(
             `${readSetting('initial-advertise-peer-urls')} |\n  grep -qF -e ${shellWord(node.peerUrl)} -e '$' -e %`,
             `The unit ${node.unit} of this machine does not have the peer URL ${node.peerUrl}.`,
           ),
@@ -103,10 +103,13 @@ const driver: Driver = {
   provideTools: ({ node }) => [
     findProgram(node),
     ...linkTools(`"\${program%/*}"`),
-    check(hasTools, 'Install etcdctl and etcdutl beside etcd. Only root may be able to change them and their folder.'),
+    requireCondition(
+      hasTools,
+      'Install etcdctl and etcdutl beside etcd. Only root may be able to change them and their folder.',
+    ),
   ],
   checkLauncher: ({ node }) => [
-    check(
+    requireCondition(
       `grep -qE "$data/?([^[:alnum:]/._-]|$)" "$@" &&\n  [ -z "$(${readSetting('wal-dir')})" ]`,
       'The unit has a different data directory, or a separate one for the log.',
     ),
@@ -143,9 +146,9 @@ const driver: Driver = {
   grantData: ({ node }) => [
     // Nobody can replace the current folder of a process, and this chown follows no link in it.
     'cd -P "$data"',
-    check('[ "$(pwd -P)" = "$data" ]', 'The path of the data directory has a link. Use its real path.'),
+    requireCondition('[ "$(pwd -P)" = "$data" ]', 'The path of the data directory has a link. Use its real path.'),
     // A log can name any folder.
-    check('[ -d member/snap ] || [ -z "$(ls -A)" ]', 'This is not a data directory.'),
+    requireCondition('[ -d member/snap ] || [ -z "$(ls -A)" ]', 'This is not a data directory.'),
     `chown -hRP ${unitOwner(node)} .`,
     'as_owner chmod -R u+rwX "$data"',
   ],

@@ -5,37 +5,40 @@
 
 import { shellWord } from '../../../base/shellQuoting';
 import { usualDataDirectory } from '../../nodePaths';
-import { blanks, type NodeSetup } from '../../nodeSetup';
+import { type NodeSetup, setupPlaceholders } from '../../nodeSetup';
 import { type NodeStep, stepsOn } from '../../nodeStep';
 import type { Rejoin } from '../../planRejoin';
-import { check, patience, waitUntil } from '../../scriptGuards';
+import { maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
 import { hostOf } from '../../urlParts';
 import { commonDriver } from '../drivers/commonDriver';
 import type { Driver } from '../drivers/driver';
 import type { Distribution } from './distribution';
 
-const talosctl = ({ host }: NodeSetup) => `talosctl --nodes=${shellWord(host || blanks.host)}`;
+const talosctl = ({ host }: NodeSetup) => `talosctl --nodes=${shellWord(host || setupPlaceholders.host)}`;
 const talosctlAt = (endpoint: string) => `talosctl --nodes=${shellWord(hostOf(endpoint) || endpoint)}`;
 const copyFolder = ({ name }: NodeSetup) => `"etcd-$run-"${shellWord(name.replaceAll('/', '_'))}`;
 
 const driver: Driver = {
   rebuild: commonDriver.rebuild,
   prepare: ({ node }) => [
-    check(`${talosctl(node)} get machinetype | grep -qw controlplane`, 'The type of each node must be controlplane.'),
+    requireCondition(
+      `${talosctl(node)} get machinetype | grep -qw controlplane`,
+      'The type of each node must be controlplane.',
+    ),
     `mkdir -m 700 ${copyFolder(node)}`,
     `${talosctl(node)} logs etcd >${copyFolder(node)}/etcd.log || echo 'It has no log.'`,
     `${talosctl(node)} copy /var/lib/etcd ${copyFolder(node)}/data`,
     `touch ${copyFolder(node)}/complete`,
   ],
   setAside: ({ node }) => [
-    check(`[ -e ${copyFolder(node)}/complete ]`, 'Copy the data of this node first, in this folder.'),
+    requireCondition(`[ -e ${copyFolder(node)}/complete ]`, 'Copy the data of this node first, in this folder.'),
     // Since Talos 1.14, etcd can have its own partition. Older releases do not know the resource.
     `if ${talosctl(node)} get volumestatus ETCD 2>/dev/null | grep -qw partition; then label=ETCD; else label=EPHEMERAL; fi`,
     `${talosctl(node)} reset --graceful=false --reboot --system-labels-to-wipe="$label"`,
   ],
   requireDown: ({ node }) => [
     waitUntil(
-      patience.transfer,
+      maxWaitSeconds.transfer,
       `${talosctl(node)} service etcd | grep -q '^STATE.*Preparing'`,
       'etcd is not waiting for a cluster.',
     ),
@@ -43,13 +46,16 @@ const driver: Driver = {
   // A member is healthy for Talos only while it has a quorum.
   requireMajority: ({ through }) =>
     through.map(endpoint =>
-      check(`${talosctlAt(endpoint)} service etcd | grep -q '^HEALTH *OK'`, 'Not all other members are healthy.'),
+      requireCondition(
+        `${talosctlAt(endpoint)} service etcd | grep -q '^HEALTH *OK'`,
+        'Not all other members are healthy.',
+      ),
     ),
   removeMember: ({ through: [endpoint = ''], id }) =>
     id === undefined ? undefined : [`${talosctlAt(endpoint)} etcd remove-member ${shellWord(id)}`],
   resetCluster: ({ node, file }) => [`${talosctl(node)} bootstrap --recover-from=${shellWord(file)}`],
   awaitMember: ({ node }) => [
-    waitUntil(patience.start, `${talosctl(node)} etcd members`, 'The member does not serve.'),
+    waitUntil(maxWaitSeconds.start, `${talosctl(node)} etcd members`, 'The member does not serve.'),
   ],
 };
 

@@ -8,7 +8,7 @@ import { shellWord, singleQuoted } from '../../../base/shellQuoting';
 import { createWorkFolder, findWorkFolder, snapshotFile } from '../../nodePaths';
 import type { NodeSetup } from '../../nodeSetup';
 import type { ListedAs, NodeStep } from '../../nodeStep';
-import { check, checkFreeSpace, patience, waitUntil } from '../../scriptGuards';
+import { checkFreeSpace, maxWaitSeconds, requireCondition, waitUntil } from '../../scriptGuards';
 import { hostOf, peerPortOf } from '../../urlParts';
 import type { Commands, Driver } from './driver';
 import { launchCommand } from './launchCommand';
@@ -23,7 +23,7 @@ const staged = '"$data/staged-$run"';
  * create it.
  */
 export const isStopped = '{ [ ! -e "$data/member/snap/db" ] || flock -n 0 <"$data/member/snap/db"; }';
-export const requireStopped = check(isStopped, 'etcd still uses its data directory.');
+export const requireStopped = requireCondition(isStopped, 'etcd still uses its data directory.');
 
 /** Never from the PATH, where a different user can have put them. See `provideTools`. */
 export const etcdctl = '"$work"/bin/etcdctl';
@@ -45,7 +45,7 @@ export function linkTools(folder = '/usr/local/bin'): Commands {
 /** `as_owner` can change the data directory only if it belongs to the one user who can replace it. */
 export const checkDataOwner: Commands = [
   'owner=$(find_owner "$data")',
-  check(
+  requireCondition(
     `[ -z "$owner" ] || stat -L -c '%U %u' "$data" | grep -qwF -e "$owner"`,
     'A user other than its owner can change or replace the data directory. Check that with namei -l, and correct the owners and modes.',
   ),
@@ -70,7 +70,7 @@ function hasQuorum(endpoint: string): string {
 
 /** Returns the command that checks which member answers. @param id In hexadecimal digits. */
 function requireMember(endpoints: readonly string[], id: string): string {
-  return check(
+  return requireCondition(
     `[ "$(${etcdctlAt(endpoints)} endpoint status -w fields | ${pickField('MemberID')})" = ${BigInt(`0x${id}`)} ]`,
     'The expected member does not answer here. Check that this is its node.',
   );
@@ -119,7 +119,9 @@ export function runAsRootOn({ host }: NodeSetup, script: string): string {
 export function checkRelease(release: string | undefined, version: string): Commands {
   const minor = /^3\.(\d{1,3})$/.exec(release ?? '')?.[1];
   const installed = `"$(${version} | head -n 1 | cut -d. -f2)"`;
-  return minor ? [check(`[ ${installed} -ge ${minor} ]`, `The snapshot requires etcd ${release} or newer.`)] : [];
+  return minor
+    ? [requireCondition(`[ ${installed} -ge ${minor} ]`, `The snapshot requires etcd ${release} or newer.`)]
+    : [];
 }
 
 /** How the starts of a member show on its node. All are commands. */
@@ -151,11 +153,17 @@ export function waitingSteps(findWatch: (node: NodeSetup) => StartWatch | undefi
   };
   return {
     promoteMember: step =>
-      changeMembers(step, `echo "$row" | grep -q 'false$'`, `promote ${rowId}`, patience.transfer, watch(step.node)),
+      changeMembers(
+        step,
+        `echo "$row" | grep -q 'false$'`,
+        `promote ${rowId}`,
+        maxWaitSeconds.transfer,
+        watch(step.node),
+      ),
     awaitMember: ({ node, minRevision }) => [
-      waitUntil(patience.start, hasQuorum(node.endpoint), 'The member does not serve.', watch(node)),
+      waitUntil(maxWaitSeconds.start, hasQuorum(node.endpoint), 'The member does not serve.', watch(node)),
       `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields | ${pickField('Revision')})`,
-      check(
+      requireCondition(
         `[ "$revision" -ge ${minRevision} ]`,
         'The member has started with different data. Check its data directory.',
       ),
@@ -177,12 +185,12 @@ export const commonDriver = {
     return [`${runAsRootOn(node, receive)} <${shellWord(file)}`];
   },
   prepare: () => [createWorkFolder],
-  provideTools: () => [...linkTools(), check(hasTools, 'Install etcdctl where only root can change it.')],
+  provideTools: () => [...linkTools(), requireCondition(hasTools, 'Install etcdctl where only root can change it.')],
   checkLauncher: () => checkDataOwner,
   checkSnapshot: ({ bytes }) => [
     // The last 32 bytes of a snapshot are the SHA-256 of the rest.
     `digest=$(tail -c 32 ${snapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
-    check(
+    requireCondition(
       `[ "$(head -c -32 ${snapshotFile} | sha256sum)" = "$digest  -" ]`,
       'The copy of the snapshot is missing or corrupted.',
     ),
@@ -196,11 +204,11 @@ export const commonDriver = {
         ? `[ "$(${distinct('ClusterID')} | wc -l)" = 1 ]`
         : `[ "$(${distinct('ClusterID')})" = ${BigInt(`0x${clusterId}`)} ]`;
     return [
-      ...through.map(endpoint => check(hasQuorum(endpoint), 'Not all other members are healthy.')),
+      ...through.map(endpoint => requireCondition(hasQuorum(endpoint), 'Not all other members are healthy.')),
       `fields=$(${etcdctlAt(through)} endpoint status -w fields)`,
       `voters=$(${etcdctlAt(through)} member list | grep -cv 'true$')`,
       `count=$(${distinct('MemberID')} | wc -l)`,
-      check(
+      requireCondition(
         `${isSameCluster} &&\n  [ "$count" -ge ${minMembers} ] && [ $((count * 2)) -gt "$voters" ]`,
         'The other members are not the majority of one cluster.',
       ),
@@ -212,14 +220,19 @@ export const commonDriver = {
     const isAlone =
       clusterId &&
       `${client} member list -w fields | grep -E '^"(Cluster)?ID"' | xargs | grep -qxE 'ClusterID : ${BigInt(`0x${clusterId}`)} ID : \\w+'`;
-    return [check(isAlone ? `${isAlone} ||\n  ${isDown}` : isDown, 'This member is healthy now. Diagnose it again.')];
+    return [
+      requireCondition(
+        isAlone ? `${isAlone} ||\n  ${isDown}` : isDown,
+        'This member is healthy now. Diagnose it again.',
+      ),
+    ];
   },
   // A machine that refuses a connection is on. A firewall can drop the peer port alone.
   requireGone: ({ peerUrls }) => [
     'command -v bash',
     ...peerUrls.flatMap(url =>
       [peerPortOf(url), 22].map(port =>
-        check(
+        requireCondition(
           `{ timeout 4 bash -c ': </dev/tcp/"$0"/${port}' ${shellWord(hostOf(url))} 2>&1; echo "status $?"; } |\n  grep -qE '^status 124|No route to host|is unreachable|not known|name resolution'`,
           `${hostOf(url)} answers on port ${port}.`,
         ),
@@ -229,7 +242,7 @@ export const commonDriver = {
   requireNoListener: ({ peerUrls }) => [
     'command -v bash',
     ...peerUrls.map(url =>
-      check(
+      requireCondition(
         `! timeout 4 bash -c ': </dev/tcp/"$0"/${peerPortOf(url)}' ${shellWord(hostOf(url))} 2>/dev/null`,
         `Something listens at ${url}.`,
       ),
@@ -238,11 +251,11 @@ export const commonDriver = {
   checkSpace: ({ bytes }) => ['as_owner mkdir -p -m 700 "$data"', checkFreeSpace('"$data"', bytes)],
   requireNoLaterWrites: ({ node, revision }) => [
     `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields 2>/dev/null | ${pickField('Revision')})`,
-    check(`[ "\${revision:-0}" -le ${revision} ]`, 'The member has writes that the plan does not know.'),
+    requireCondition(`[ "\${revision:-0}" -le ${revision} ]`, 'The member has writes that the plan does not know.'),
   ],
   saveSnapshot: ({ node }) => [`${etcdctlAt([node.endpoint])} snapshot save "$work/before.db"`],
   stageData: ({ node, initialCluster, bump }) => [
-    check(`[ ! -e ${former} ]`, 'This plan was already carried out here.'),
+    requireCondition(`[ ! -e ${former} ]`, 'This plan was already carried out here.'),
     `as_owner rm -rf ${staged}`,
     // The owner cannot enter the work folder, so it gets the program and the snapshot as open files.
     `chmod 644 ${snapshotFile}`,
@@ -264,15 +277,15 @@ export const commonDriver = {
   ],
   swapData: () => [
     requireStopped,
-    check(`[ -d ${staged} ]`, 'The restored data is missing.'),
+    requireCondition(`[ -d ${staged} ]`, 'The restored data is missing.'),
     // The empty folder that remains shows a repeated step that it is done.
     `[ ! -e ${staged}/member ] || [ ! -e ${member} ] || as_owner mv -T ${member} ${former}`,
     `[ ! -e ${staged}/member ] || as_owner mv -T ${staged}/member ${member}`,
-    check('[ -s "$data/member/snap/db" ]', 'The restored data is missing.'),
+    requireCondition('[ -s "$data/member/snap/db" ]', 'The restored data is missing.'),
     'sync -f "$data"',
   ],
   requireUnused: () => [
-    check(
+    requireCondition(
       `[ -e ${staged}/member ] || { ${isStopped} &&\n  changed=$(find ${member} -type f -newer "$work/staged") && [ -z "$changed" ]; }`,
       'etcd was started with the restored data, so clients can have written to it.',
     ),
@@ -284,10 +297,10 @@ export const commonDriver = {
   ],
   launch: step => [launchCommand(step)],
   restartKubernetes: () => [],
-  removeMember: step => changeMembers(step, '[ -z "$row" ]', `remove ${rowId}`, patience.brief),
+  removeMember: step => changeMembers(step, '[ -z "$row" ]', `remove ${rowId}`, maxWaitSeconds.brief),
   addMember: step => {
     const add = `add ${shellWord(step.node.name)} --learner --peer-urls=${shellWord(step.node.peerUrl)}`;
-    return changeMembers(step, `echo "$row" | grep -q ', unstarted, '`, add, patience.brief);
+    return changeMembers(step, `echo "$row" | grep -q ', unstarted, '`, add, maxWaitSeconds.brief);
   },
   updateMember: step => {
     const url = shellWord(step.node.peerUrl);
@@ -295,7 +308,7 @@ export const commonDriver = {
       step,
       `echo "$members" | grep -qF ${url},`,
       `update ${rowId} --peer-urls=${url}`,
-      patience.start,
+      maxWaitSeconds.start,
     );
   },
   freeSpace: ({ through, id }) =>
@@ -313,7 +326,7 @@ export const commonDriver = {
     const client = etcdctlAt([node.endpoint]);
     return [
       waitUntil(
-        patience.brief,
+        maxWaitSeconds.brief,
         `lease=$(${client} lease grant 60 | cut -d' ' -f2) && ${client} lease revoke "$lease"`,
         'The member refuses writes.',
       ),
@@ -333,7 +346,7 @@ export const commonDriver = {
       `{ ${ofAll('hashkv --rev="$revision"')} || ${ofAll('hashkv')}; }`,
       isSame('Hash'),
     ];
-    return [waitUntil(patience.brief, agree.join(' &&\n  '), 'Not all members answer with the same data.')];
+    return [waitUntil(maxWaitSeconds.brief, agree.join(' &&\n  '), 'Not all members answer with the same data.')];
   },
   awaitKubectl: () => [],
   compareHashes: ({ through }) => [`${etcdctlAt(through)} endpoint hashkv -w table`],

@@ -5,10 +5,10 @@ import {
   adminConfiguration,
   adminKubectl,
   findEncryptionConfiguration,
-  manifests,
-  stoppedManifests,
+  manifestsFolder,
+  stoppedManifestsFolder,
 } from '../../kubeadmLayout';
-import { check, patience, requireTrusted, waitUntil } from '../../scriptGuards';
+import { maxWaitSeconds, requireCondition, requireTrusted, waitUntil } from '../../scriptGuards';
 import type { Commands, Driver } from './driver';
 
 /** A kubelet keeps running with an expired certificate, but does not start with one. */
@@ -20,15 +20,15 @@ export const restartKubelet = 'systemctl restart kubelet';
 
 export function parkManifest(name: string): Commands {
   return [
-    `mkdir -p ${stoppedManifests}`,
-    `[ ! -e ${manifests}/${name} ] || mv --backup=numbered ${manifests}/${name} ${stoppedManifests}/`,
-    `sync -f ${stoppedManifests}`,
+    `mkdir -p ${stoppedManifestsFolder}`,
+    `[ ! -e ${manifestsFolder}/${name} ] || mv --backup=numbered ${manifestsFolder}/${name} ${stoppedManifestsFolder}/`,
+    `sync -f ${stoppedManifestsFolder}`,
   ];
 }
 
 export function returnManifest(name: string): Commands {
   return [
-    `[ -e ${manifests}/${name} ] || [ ! -e ${stoppedManifests}/${name} ] ||\n  mv ${stoppedManifests}/${name} ${manifests}/`,
+    `[ -e ${manifestsFolder}/${name} ] || [ ! -e ${stoppedManifestsFolder}/${name} ] ||\n  mv ${stoppedManifestsFolder}/${name} ${manifestsFolder}/`,
     'sync -f /etc',
   ];
 }
@@ -43,11 +43,11 @@ export function signalAll(signal: 'TERM' | 'KILL', pattern: string): string {
 }
 
 const hasApiServerUnit = 'systemctl cat kube-apiserver >/dev/null 2>&1';
-const hasApiServerPod = `[ -e ${manifests}/kube-apiserver.yaml ]`;
+const hasApiServerPod = `[ -e ${manifestsFolder}/kube-apiserver.yaml ]`;
 
 export function checkKeyNames(names: readonly string[]): Commands {
   const checks = names.map(name =>
-    check(
+    requireCondition(
       `[ -z "$server" ] || grep -sF name "$keys" | grep -qwF -e ${shellWord(name)}`,
       `The EncryptionConfiguration of this API server lacks the key ${name}.`,
     ),
@@ -59,11 +59,14 @@ export function checkKeyNames(names: readonly string[]): Commands {
 export function awaitRevision(kubectl: string, minRevision: bigint): Commands {
   return [
     waitUntil(
-      patience.start,
+      maxWaitSeconds.start,
       `revision=$(${kubectl} get --raw='/api/v1/namespaces?limit=1' | grep -oE '"resourceVersion":"[0-9]+' | grep -m 1 -oE '[0-9]+')`,
       'The server does not serve.',
     ),
-    check(`[ "$revision" -ge ${minRevision} ]`, 'The server has started with different data. Change no other server.'),
+    requireCondition(
+      `[ "$revision" -ge ${minRevision} ]`,
+      'The server has started with different data. Change no other server.',
+    ),
   ];
 }
 
@@ -72,7 +75,7 @@ export const controlPlaneSteps = {
   stopApiServer: () => [
     `if ${hasApiServerPod}; then\n  ${[...parkManifest('kube-apiserver.yaml'), restartKubelet].map(each => `{ ${each}; }`).join(' &&\n  ')}; fi`,
     `! ${hasApiServerUnit} || systemctl stop kube-apiserver`,
-    waitUntil(patience.brief, signalAll('KILL', "'^[^ ]*kube-apiserver '"), 'The API server does not stop.'),
+    waitUntil(maxWaitSeconds.brief, signalAll('KILL', "'^[^ ]*kube-apiserver '"), 'The API server does not stop.'),
   ],
   restartKubernetes: () => [
     `! ${hasApiServerUnit} || systemctl restart --no-block kube-apiserver 'kube-controller-manager*' 'kube-scheduler*'`,
@@ -85,7 +88,7 @@ export const controlPlaneSteps = {
     const works = `${adminKubectl} get --raw=/readyz </dev/null &&\n  ${adminKubectl} get namespace kube-system </dev/null`;
     return [
       `[ ! -e ${adminConfiguration} ] || ${requireTrusted('kubectl')}`,
-      waitUntil(patience.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.'),
+      waitUntil(maxWaitSeconds.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.'),
     ];
   },
 } satisfies Driver;

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createPrivateFile, statRegularFile } from '../../../base/regularFile';
 import { archiveEntries } from '../../archiveEntries';
-import { formatOf, withStart } from '../../fileFormat';
+import { formatOf, peekStreamStart } from '../../fileFormat';
 import { maxSegmentBytes } from '../../logFiles';
 import { requireSpace, unpackError } from '../../unpacking';
 import type { ArchiveEntry } from './archiveEntry';
@@ -59,7 +59,7 @@ async function chosenFrom(
   if (name !== undefined || !entry.isFile || names.isIgnored(entry)) {
     return { name, content: entry.content };
   }
-  const { start, content } = await withStart(entry.content);
+  const { start, content } = await peekStreamStart(entry.content);
   return { name: formatOf(start) === 'database' ? names.nextSnapshot() : undefined, content };
 }
 

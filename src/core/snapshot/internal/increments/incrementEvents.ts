@@ -6,7 +6,7 @@ import { openRegularFile } from '../../../base/regularFile';
 import { count } from '../../../base/shape';
 import { objectAt, tryParseJson } from '../../../kubernetes/json';
 import { isUnsupported } from '../../fileFormat';
-import { decompress, readFormat, tooLarge, unpackError } from '../../unpacking';
+import { decompress, readFormat, tooLargeToUnpackError, unpackError } from '../../unpacking';
 import { notUnpacked } from '../archive/notUnpacked';
 
 /** A change of a key, with the time at which the backup tool received it. */
@@ -78,7 +78,7 @@ async function unpackIncrement(path: string): Promise<Buffer> {
       chunks.push(chunk);
       length += chunk.length;
       if (length > maxFileBytes) {
-        throw tooLarge(maxFileBytes);
+        throw tooLargeToUnpackError(maxFileBytes);
       }
     }
     return Buffer.concat(chunks, length);

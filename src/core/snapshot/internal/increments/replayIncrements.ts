@@ -1,8 +1,14 @@
 import { withView } from '../../../base/bytes';
 import { noValue } from '../../../base/keyValue';
 import { createPrivateFile } from '../../../base/regularFile';
-import { type ChainPart, classifyFailure, type LeftOutReason, parsePart, type UsedParts } from '../../backupParts';
-import { requireSpace, tooLarge } from '../../unpacking';
+import {
+  type ChainPart,
+  classifyFailure,
+  type LeftOutReason,
+  parseBackupPart,
+  type UsedParts,
+} from '../../backupParts';
+import { requireSpace, tooLargeToUnpackError } from '../../unpacking';
 import { notUnpacked } from '../archive/notUnpacked';
 import { scaled } from '../jobs/withProgress';
 import type { JobFile } from '../pages/fileReads';
@@ -173,7 +179,7 @@ function findFlaw(
   events: readonly IncrementEvent[],
   previous: readonly IncrementEvent[],
 ): LeftOutReason | undefined {
-  if ((events.at(-1)?.modRevision ?? 0n) < (parsePart(path)?.last ?? 0n)) {
+  if ((events.at(-1)?.modRevision ?? 0n) < (parseBackupPart(path)?.last ?? 0n)) {
     return 'corrupted';
   }
   const sharedWith = (own: readonly IncrementEvent[], other: readonly IncrementEvent[]) => {
@@ -238,7 +244,7 @@ class ValueFile {
     const position = this.end;
     this.end += value.length;
     if (this.end > maxValueBytes) {
-      throw tooLarge(maxValueBytes + 1);
+      throw tooLargeToUnpackError(maxValueBytes + 1);
     }
     this.waiting.push(value);
     this.waitingBytes += value.length;

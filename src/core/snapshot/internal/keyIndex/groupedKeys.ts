@@ -1,4 +1,4 @@
-import { free } from '../../../base/memory';
+import { freeMemory } from '../../../base/memory';
 import { type GroupedKeys, type KeyList, type RowGroups, sharedBytes, sharedWords } from './keyIndexData';
 import type { RowKeys } from './rowKeys';
 import { SortingRoom, sortKeys } from './sortKeys';
@@ -8,8 +8,8 @@ export function groupKeys(keys: RowKeys): GroupedKeys {
   const { directories, directory } = keys;
   const groups = rowsByDirectory(keys);
   const names = groupedNames(keys, groups);
-  free(keys.names.bytes);
-  free(keys.names.starts);
+  freeMemory(keys.names.bytes);
+  freeMemory(keys.names.starts);
   return { directories, sortedDirectories: sortedNumbers(directories), directory, groups, names };
 }
 

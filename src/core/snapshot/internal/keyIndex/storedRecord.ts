@@ -6,7 +6,7 @@
  */
 
 import type { KeyValue } from '../../../base/keyValue';
-import { keptBytes, maxBytesInPiece } from '../../../base/memory';
+import { copyOutOfMessage, maxBytesInPiece } from '../../../base/memory';
 
 /**
  * The positions of a record's parts, and its numbers as halves. The object is reused, because a file can contain
@@ -198,7 +198,9 @@ export function keyValueFrom(
   const isShort = sharesMemory && record.keyEnd - record.keyStart <= maxBytesInPiece;
   const part = (from: number, to: number) => (sharesMemory ? bytes.subarray(from, to) : bytes.slice(from, to));
   return {
-    key: isShort ? keptBytes(bytes, record.keyStart, record.keyEnd) : bytes.slice(record.keyStart, record.keyEnd),
+    key: isShort
+      ? copyOutOfMessage(bytes, record.keyStart, record.keyEnd)
+      : bytes.slice(record.keyStart, record.keyEnd),
     value: part(record.valueStart, record.valueEnd),
     createRevision: signed64(record.createLow, record.createHigh),
     modRevision: signed64(record.modLow, record.modHigh),

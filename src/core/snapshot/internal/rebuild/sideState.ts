@@ -2,7 +2,7 @@
 
 import { bytesFromText, textFromBytes } from '../../../base/bytes';
 import { firstNotBefore, presentItems } from '../../../base/collections';
-import { findRelease, type SnapshotMember } from '../../snapshotDescription';
+import { findDatabaseRelease, type SnapshotMember } from '../../snapshotDescription';
 import type { BucketEntry } from '../pages/buckets';
 import { SmallMessage } from '../smallMessages';
 import { factsFrom } from '../survey/fileFacts';
@@ -28,7 +28,7 @@ export interface SideAccount extends Omit<ChosenLeases, 'leases'> {
   readonly discardedUserChanges: number;
   readonly isAuthEnabled: boolean;
   readonly members: readonly SnapshotMember[];
-  /** See `findRelease`. */
+  /** See `findDatabaseRelease`. */
   readonly release: string | undefined;
   /** The alarms that the newest database has, and the result does not. */
   readonly clearedAlarms: readonly string[];
@@ -159,7 +159,7 @@ export class SideState {
       usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
       isAuthEnabled: auth?.isEnabled ?? false,
       members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
-      release: findRelease(factsFrom(buckets)),
+      release: findDatabaseRelease(factsFrom(buckets)),
       clearedAlarms: [...new Set(trees.at(-1)?.facts.alarms.map(({ alarm }) => alarm))],
     };
     return { buckets, account };

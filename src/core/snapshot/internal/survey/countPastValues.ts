@@ -1,5 +1,5 @@
 import { PastKeys } from '../../../keyspace/pastValues';
-import { hasAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
+import { hasPrefixAt, isReadableAtRest } from '../../../kubernetes/atRestLabel';
 import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
 import { walkOfFile } from '../pages/buckets';
@@ -72,7 +72,7 @@ class ValueCounter {
     if (view.getBigUint64(start) > revision || !readRecord(bytes, end, valueEnd, record)) {
       return;
     }
-    const index = prefixes.findIndex(prefix => hasAt(bytes, record.keyStart, record.keyEnd, prefix));
+    const index = prefixes.findIndex(prefix => hasPrefixAt(bytes, record.keyStart, record.keyEnd, prefix));
     if (index < 0 || !isReadableAtRest(bytes, record.valueStart, record.valueEnd)) {
       return;
     }

@@ -10,7 +10,7 @@ import type { EtcdStore } from '../../../etcd/etcdStore';
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { isEditError } from '../../../kubernetes/editError';
 import { isJsonObject, objectAt } from '../../../kubernetes/json';
-import { without } from '../../../kubernetes/objectCopies';
+import { withoutFields } from '../../../kubernetes/objectCopies';
 import { renderJson } from '../../../kubernetes/renderValue';
 import { encodeEditInThread } from '../../../kubernetes/textThread';
 import {
@@ -162,7 +162,7 @@ function withoutOwners(codec: ValueCodec, { key, value = new Uint8Array() }: Pla
     if (!isJsonObject(object) || objectAt(object, 'metadata').ownerReferences === undefined) {
       return plaintext;
     }
-    const metadata = without(objectAt(object, 'metadata'), 'ownerReferences');
+    const metadata = withoutFields(objectAt(object, 'metadata'), 'ownerReferences');
     try {
       const text = renderJson({ ...decoded, object: { ...object, metadata } });
       return await encodeEditInThread(decoded, text, 'json');

@@ -1,6 +1,6 @@
 import { decodeValue } from '../../../kubernetes/decodeValue';
 import { type JsonObject, objectAt } from '../../../kubernetes/json';
-import { withField, without } from '../../../kubernetes/objectCopies';
+import { withField, withoutFields } from '../../../kubernetes/objectCopies';
 import { renderJson } from '../../../kubernetes/renderValue';
 import { encodeEditInThread } from '../../../kubernetes/textThread';
 import { replaceUids } from './replaceUids';
@@ -51,8 +51,8 @@ export async function withBinding(key: Uint8Array, value: Uint8Array, binding: B
 
 function boundClaim(object: JsonObject, { volumeName }: ClaimBinding): JsonObject {
   const metadata = objectAt(object, 'metadata');
-  const annotations = without(objectAt(metadata, 'annotations'), ...bindingAnnotations);
-  const spec = without(objectAt(object, 'spec'), 'volumeName');
+  const annotations = withoutFields(objectAt(metadata, 'annotations'), ...bindingAnnotations);
+  const spec = withoutFields(objectAt(object, 'spec'), 'volumeName');
   return {
     ...object,
     metadata: withField(metadata, 'annotations', annotations),

@@ -12,7 +12,7 @@ import { type JsonObject, objectAt } from '../../../kubernetes/json';
 import { type ObjectName, placesOf } from '../../../kubernetes/objectKinds';
 import type { StoredPlace } from '../../../kubernetes/registryObjects';
 import { currentFacts, nameIn, type ObjectSource } from '../../objectLinks';
-import type { Returning, VolumeState } from '../../returningObject';
+import type { ReturningObject, VolumeState } from '../../returningObject';
 import type { Binding, ClaimBinding } from './binding';
 
 export interface ReturningClaim {
@@ -80,8 +80,8 @@ export function emptiedClaims({ claims }: Pick<ClaimedVolumes, 'claims'>): reado
  */
 export async function findVolumes(
   target: ObjectSource,
-  claims: readonly Returning<ClaimFacts>[],
-  volumes: readonly Returning<VolumeFacts>[],
+  claims: readonly ReturningObject<ClaimFacts>[],
+  volumes: readonly ReturningObject<VolumeFacts>[],
   options: CallOptions,
 ): Promise<ClaimedVolumes> {
   const existingVolumes = volumes.filter(({ exists }) => exists);
@@ -135,7 +135,7 @@ interface Judgement extends Pick<ReturningClaim, 'state' | 'holder'> {
 }
 
 function judgeExisting(
-  { key, facts }: Returning<ClaimFacts>,
+  { key, facts }: ReturningObject<ClaimFacts>,
   { claims }: KnownObjects,
 ): Judgement | 'unknown' | undefined {
   const current = claims.get(keyText(key));
@@ -148,7 +148,7 @@ function judgeExisting(
 }
 
 function judgeDeleted(
-  item: Returning<ClaimFacts>,
+  item: ReturningObject<ClaimFacts>,
   { volumes, created }: KnownObjects,
 ): Judgement | 'unknown' | undefined {
   const { described } = item.place;
@@ -194,8 +194,8 @@ function judgeAvailableVolume({ claim, deletesData, isReleased }: VolumeFacts, r
  */
 export async function findReclaimed(
   target: ObjectSource,
-  claims: readonly Returning<ClaimFacts>[],
-  volumes: readonly Returning<VolumeFacts>[],
+  claims: readonly ReturningObject<ClaimFacts>[],
+  volumes: readonly ReturningObject<VolumeFacts>[],
   bindings: ReadonlyMap<string, Binding>,
   options: CallOptions,
 ): Promise<readonly Uint8Array[]> {
@@ -216,7 +216,7 @@ export async function findReclaimed(
   return doomed.filter(volume => !isUsed(volume)).map(({ key }) => key);
 }
 
-function volumeKeyOf({ place, facts: { volume } }: Returning<ClaimFacts>): Uint8Array | undefined {
+function volumeKeyOf({ place, facts: { volume } }: ReturningObject<ClaimFacts>): Uint8Array | undefined {
   return volume === undefined ? undefined : keyOf(place, { kind: 'PersistentVolume', name: volume });
 }
 

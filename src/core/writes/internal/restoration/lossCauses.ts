@@ -8,8 +8,8 @@ import { decodeValue } from '../../../kubernetes/decodeValue';
 import { isBeingDeleted, isJsonObject, type JsonValue, objectAt, objectsAt } from '../../../kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../kubernetes/registryPath';
-import { readTogether } from '../../changePlan';
-import { linksOf, type ObjectLinks, type OwnerLink, whatItDependsOn } from '../../objectLinks';
+import { keysPerTransaction } from '../../changePlan';
+import { type ObjectLinks, type OwnerLink, readObjectLinks, whatItDependsOn } from '../../objectLinks';
 import type { ValueCodec } from '../../valueCodec';
 import { keysOfOwner } from './planReturn';
 
@@ -71,7 +71,7 @@ export async function lossCauses(
 ): Promise<ReadonlyMap<string, ExplainedLoss>> {
   const explanations = new Map<string, Explanation>();
   try {
-    for (const part of batchesOf(losses, readTogether)) {
+    for (const part of batchesOf(losses, keysPerTransaction)) {
       const objects = await readObjects(store, part, options);
       const related = part.flatMap((loss, index) => relatedKeys(loss, objects[index], store.etcdPrefixes));
       const around = await readAround(store, related, options);
@@ -199,7 +199,7 @@ async function readAround(
 ): Promise<ReadonlyMap<string, PastObject>> {
   const found = new Map<string, PastObject>();
   const distinct = [...new Map(places.map(place => [nameOf(place), place])).values()];
-  for (const part of batchesOf(distinct, readTogether)) {
+  for (const part of batchesOf(distinct, keysPerTransaction)) {
     for (const [index, object] of (await readObjects(store, part, options)).entries()) {
       if (object) {
         found.set(nameOf(part[index] as PastKey), object);
@@ -223,7 +223,7 @@ async function readObjects(
 async function readObject(state: KeyValue, plaintextOf: CheckOptions['plaintextOf']): Promise<PastObject> {
   const value = (await plaintextOf?.(state.key, state.value)) ?? state.value;
   const decoded = decodeValue(state.key, value);
-  return { ...linksOf(value), object: decoded.object, isBeingDeleted: isBeingDeleted(decoded.object) };
+  return { ...readObjectLinks(value), object: decoded.object, isBeingDeleted: isBeingDeleted(decoded.object) };
 }
 
 function nameOf({ key, revision }: PastKey): string {

@@ -14,14 +14,14 @@ import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { groupOf, type ObjectName, placesOf } from '../../../kubernetes/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../../kubernetes/registryObjects';
-import { readTogether, withCurrentStates } from '../../changePlan';
-import { linksOf, type ObjectLinks, type OwnerLink } from '../../objectLinks';
+import { keysPerTransaction, withCurrentStates } from '../../changePlan';
+import { type ObjectLinks, type OwnerLink, readObjectLinks } from '../../objectLinks';
 import { publishedNames } from '../../returningObject';
 
 /** A key that is to be written with its former value. */
 export interface ReturningKey {
   readonly key: Uint8Array;
-  /** From the former value; see {@link linksOf}. */
+  /** From the former value; see {@link readObjectLinks}. */
   readonly links: ObjectLinks;
   /** True if the key exists now, and would be overwritten. */
   readonly exists: boolean;
@@ -300,13 +300,13 @@ async function uidsWithDependents<T extends ReturningKey>(
       : [prefixRange(bytesFromText(`${prefix}/${directory}/${described.namespace}/${described.name}-`))];
   });
   const named = new Set<string>();
-  for (const part of batchesOf(ranges, readTogether)) {
+  for (const part of batchesOf(ranges, keysPerTransaction)) {
     const results = await target.ranges(
       part.map(range => ({ ...range, limit: maxDependents })),
       options,
     );
     for (const { value } of results.flatMap(({ keyValues }) => keyValues)) {
-      for (const { uid } of linksOf(value).owners) {
+      for (const { uid } of readObjectLinks(value).owners) {
         named.add(uid);
       }
     }
@@ -323,7 +323,7 @@ async function readLinks(
   const requests = keys.map(key => ({ key }));
   for await (const [{ key }, state] of withCurrentStates(target, requests, options)) {
     if (state) {
-      found.set(keyText(key), linksOf(state.value));
+      found.set(keyText(key), readObjectLinks(state.value));
     }
   }
   return found;

@@ -6,7 +6,7 @@ import type { KeyspaceReader } from '../../../keyspace/keyspaceReader';
 import { keyText } from '../../../keyspace/keyText';
 import { placeOfStoredKey } from '../../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../kubernetes/registryPath';
-import { linksOf } from '../../objectLinks';
+import { readObjectLinks } from '../../objectLinks';
 
 /** Maximum number of namespaces, and of claims in one of them. */
 const maxNamespaces = 50;
@@ -44,7 +44,7 @@ export async function takenClaims(
   const directories = new Set<string>();
   for (const { key, value } of deleted.filter(each => ownsClaims(each.key, store.etcdPrefixes))) {
     const { prefix, described } = placeOfStoredKey(key, store.etcdPrefixes) ?? {};
-    const { uid } = described?.namespace === undefined ? {} : linksOf(value);
+    const { uid } = described?.namespace === undefined ? {} : readObjectLinks(value);
     if (uid !== undefined && directories.size < maxNamespaces) {
       owners.add(uid);
       directories.add(`${prefix}/persistentvolumeclaims/${described?.namespace}/`);
@@ -58,14 +58,14 @@ export async function takenClaims(
       .range({ ...range, revision }, options)
       .catch(error => throwUnless(error, 'revision.compacted', 'auth.permissionDenied'));
     const owned = (before?.keyValues ?? []).filter(
-      ({ key, value }) => !known.has(keyText(key)) && linksOf(value).owners.some(({ uid }) => owners.has(uid)),
+      ({ key, value }) => !known.has(keyText(key)) && readObjectLinks(value).owners.some(({ uid }) => owners.has(uid)),
     );
     if (owned.length > 0) {
       const { keyValues } = await store.range(range, options);
       const states = new Map(keyValues.map(state => [keyText(state.key), state]));
       for (const former of owned) {
         const current = states.get(keyText(former.key));
-        if (!current || linksOf(current.value).isTerminating) {
+        if (!current || readObjectLinks(current.value).isTerminating) {
           taken.push({ former, ...(current && { current }) });
         }
       }

@@ -8,7 +8,7 @@ import { encodeNew } from '../../../../../src/core/kubernetes/internal/encode/en
 import { findReferences, locateFields } from '../../../../../src/core/kubernetes/internal/references/findReferences';
 import type { JsonObject } from '../../../../../src/core/kubernetes/json';
 import { ObjectText } from '../../../../../src/core/kubernetes/objectText';
-import { omissionsOf } from '../../../../../src/core/kubernetes/omittedFields';
+import { findOmittedFields } from '../../../../../src/core/kubernetes/omittedFields';
 import { cursorAt, namedObjectsAt, proposalsAt, shapeAtCursor } from '../../../../../src/core/kubernetes/proposals';
 import { quickFixesAt } from '../../../../../src/core/kubernetes/quickFixes';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
@@ -181,7 +181,7 @@ describe('quick fixes', () => {
 
 describe('what only an API server does', () => {
   const codes = (object: JsonObject, stored?: JsonObject) =>
-    omissionsOf(object, stored).map(({ code, path }) => `${code} ${path.at(-1)}`);
+    findOmittedFields(object, stored).map(({ code, path }) => `${code} ${path.at(-1)}`);
 
   it('is to raise the generation after a change of more than metadata and status', () => {
     const stored = { metadata: { generation: 2 }, spec: { a: 1 } };

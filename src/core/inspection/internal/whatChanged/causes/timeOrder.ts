@@ -1,6 +1,6 @@
 /** Stage 1: the interval in which a change was made. An order that is unknown stays unknown. */
 
-import { canBeEarlier } from '../../../changeTimeline';
+import { canPredateChange } from '../../../changeTimeline';
 import type { Change } from '../change';
 import { canPrecede, type Moment, measureDelay } from '../moment';
 
@@ -20,7 +20,7 @@ const maxNodeSilence = 90_000;
 
 /** @param firstRenewal The first time in the history. A write before it has no time, but is not much older. */
 export function findInterval({ moment, cause }: Change, firstRenewal: number | undefined): Interval {
-  if (canBeEarlier(cause)) {
+  if (canPredateChange(cause)) {
     return { earliest: {}, latest: moment };
   }
   if (cause.action === 'failed' && moment.time !== undefined) {

@@ -6,7 +6,7 @@
 import { isIP } from 'node:net';
 import { Environment } from '@marcbachmann/cel-js';
 import { quantityNumber } from '../../../quantity';
-import { formats } from '../../../stringFormats';
+import { stringFormats } from '../../../stringFormats';
 import { goPattern } from '../goPattern';
 import { chargeResults, spend } from './sizeBudget';
 
@@ -68,7 +68,7 @@ const functions = {
   'setsEquivalent(list, list): bool': (a: unknown[], b: unknown[]) => containsAll(a, b) && containsAll(b, a),
   'setsIntersects(list, list): bool': (a: unknown[], b: unknown[]) => scalars(b).some(item => a.includes(item)),
   'isIP(string): bool': (text: string) => isIP(text) !== 0 && !text.includes('%'),
-  'isCIDR(string): bool': formats.cidr,
+  'isCIDR(string): bool': stringFormats.cidr,
   'isURL(string): bool': (text: string) => text.startsWith('/') || /^[a-z][a-z0-9+.-]*:/i.test(text),
   'isQuantity(string): bool': isQuantity,
   'quantity(string): Quantity': (text: string) => (isQuantity(text) ? new Quantity(quantityNumber(text)) : fail()),

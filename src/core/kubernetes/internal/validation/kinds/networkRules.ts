@@ -5,7 +5,7 @@
 
 import { BlockList } from 'node:net';
 import { equalJson } from '../../../json';
-import { formats } from '../../../stringFormats';
+import { stringFormats } from '../../../stringFormats';
 import type { Field } from '../checkedField';
 import {
   allowedIf,
@@ -118,7 +118,7 @@ const sliceAddresses: Rule = slice => {
 const withinBlock: Rule = exception => {
   const cidr = exception.parent?.sibling('cidr').text ?? '';
   const [address = '', bits] = exception.text.split('/');
-  if (formats.cidr(exception.text) && (!isWithin(address, cidr) || Number(bits) <= Number(cidr.split('/')[1]))) {
+  if (stringFormats.cidr(exception.text) && (!isWithin(address, cidr) || Number(bits) <= Number(cidr.split('/')[1]))) {
     exception.refuse('mismatch', { field: 'cidr' });
   }
 };
